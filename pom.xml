@@ -379,18 +379,6 @@
           <version>3.8.1</version>
         </plugin>
         <plugin>
-          <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.5.4</version>
-          <configuration>
-            <argLine>-Xmx512m ${test.jvm}</argLine>
-            <trimStackTrace>false</trimStackTrace>
-            <forkedProcessTimeoutInSeconds>${test.limit}</forkedProcessTimeoutInSeconds>
-            <properties>
-              <configurationParameters>${junit.parameters}</configurationParameters>
-            </properties>
-          </configuration>
-        </plugin>
-        <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
           <version>3.5.1</version>
@@ -448,41 +436,26 @@
         <version>3.14.1</version>
         <configuration>
           <release>25</release>
-          <fork>true</fork>
+          <proc>none</proc>
           <parameters>true</parameters>
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <arg>-Xlint:all,-processing,-path</arg>
             <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
-            <!-- a compiler that lives for seconds gains nothing from C2 -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-            <arg>-J-XX:+UseSerialGC</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
+        </configuration>
+      </plugin>
+      <!-- Bound to no phase: ./test check and ./test fmt call it, on JDK 25 (decision 6). -->
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <version>3.11.0</version>
+        <configuration>
+          <java>
+            <palantirJavaFormat>
+              <version>${palantir-java-format.version}</version>
+            </palantirJavaFormat>
+          </java>
         </configuration>
       </plugin>
       <plugin>
@@ -490,6 +463,11 @@
         <version>3.5.4</version>
         <configuration>
           <argLine>-Xmx2g ${test.jvm}</argLine>
+          <environmentVariables>
+            <!-- Without a locale, Java cannot name files with letters beyond ASCII. -->
+            <LC_CTYPE>C.UTF-8</LC_CTYPE>
+          </environmentVariables>
+          <excludedEnvironmentVariables>LC_ALL</excludedEnvironmentVariables>
           <trimStackTrace>false</trimStackTrace>
           <forkedProcessTimeoutInSeconds>${test.limit}</forkedProcessTimeoutInSeconds>
           <properties>
@@ -501,69 +479,65 @@
   </build>
 
   <profiles>
-    <!-- The formatter runs inside Maven's own JVM and cannot parse today's Java on an older one; see docs/decisions/0006-formatter.md. -->
+    <!-- Adds the tests with real servers and clusters. They need the tools that ./test installs for each suite. -->
     <profile>
-      <id>format</id>
-      <activation>
-        <jdk>[25,)</jdk>
-      </activation>
+      <id>clusters</id>
       <build>
         <plugins>
           <plugin>
-            <groupId>com.diffplug.spotless</groupId>
-            <artifactId>spotless-maven-plugin</artifactId>
-            <version>3.11.0</version>
+            <artifactId>maven-surefire-plugin</artifactId>
             <configuration>
-              <java>
-                <palantirJavaFormat>
-                  <version>${palantir-java-format.version}</version>
-                </palantirJavaFormat>
-              </java>
+              <includes>
+                <include>**/*Test.java</include>
+                <include>**/*IT.java</include>
+              </includes>
             </configuration>
-            <executions>
-              <execution>
-                <phase>validate</phase>
-                <goals>
-                  <goal>check</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- One compiler for all modules, inside Maven's JVM, which needs the options that `maven` of .ci/tools.sh gives it. The checks are the same. -->
+    <!-- Error Prone and NullAway, for ./test check. They run inside Maven's JVM, which needs the options of `maven` in .ci/tools.sh. -->
     <profile>
-      <id>one-compiler</id>
+      <id>checks</id>
       <build>
+        <!-- Maven recompiles only what has changed, so classes of an unchecked build must not be in its way. -->
+        <directory>${project.basedir}/target/checked</directory>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <fork>false</fork>
-              <!-- javax.tools does not hand the option below to the part of javac that reads it -->
+              <proc>full</proc>
+              <!-- javax.tools does not hand -XDprocloader to the part of javac that reads it -->
               <forceLegacyJavacApi>true</forceLegacyJavacApi>
               <compilerArgs combine.children="append">
                 <arg>-XDprocloader=KeptPlugins</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true</arg>
               </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>${errorprone.version}</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>${nullaway.version}</version>
+                </path>
+              </annotationProcessorPaths>
             </configuration>
           </plugin>
         </plugins>
       </build>
     </profile>
-    <!--
-      Tests alone, for the lanes of ./test (.ci/lanes.sh). Nothing is compiled or copied, because other lanes use the same classes.
-      Each module names its lane in lane.skip, and each lane turns its own tests on. A module that names none is tested with the real clusters.
-    -->
+    <!-- Runs tests on what an earlier Maven has built. Nothing is compiled or copied, because other tests may be using those classes. -->
     <profile>
-      <id>lane</id>
+      <id>built</id>
       <properties>
-        <skip.postgres>true</skip.postgres>
-        <skip.dcs>true</skip.dcs>
-        <skip.agent>true</skip.agent>
-        <skip.simulation>true</skip.simulation>
-        <lane.skip>false</lane.skip>
         <enforcer.skip>true</enforcer.skip>
+        <maven.main.skip>true</maven.main.skip>
       </properties>
       <build>
         <plugins>
@@ -576,41 +550,23 @@
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <skipMain>true</skipMain>
               <skip>true</skip>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <skipTests>${lane.skip}</skipTests>
-            </configuration>
-          </plugin>
-          <plugin>
-            <artifactId>maven-failsafe-plugin</artifactId>
-            <configuration>
-              <skipTests>${lane.skip}</skipTests>
             </configuration>
           </plugin>
         </plugins>
       </build>
     </profile>
-    <!-- What ./demo needs, without a check. In folders of its own, so that no other build takes these classes for checked ones. -->
+    <!-- The product and the demo, without the tests. -->
     <profile>
       <id>demo</id>
       <properties>
         <skipTests>true</skipTests>
-        <enforcer.skip>true</enforcer.skip>
       </properties>
       <build>
-        <directory>${project.basedir}/target/unchecked</directory>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <proc>none</proc>
-              <compilerArgs combine.self="override"></compilerArgs>
-              <annotationProcessorPaths combine.self="override"></annotationProcessorPaths>
               <!-- the tests, not the main sources -->
               <skip>true</skip>
             </configuration>

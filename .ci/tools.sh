@@ -22,7 +22,21 @@ agreed() {
     read -r answer && [[ $answer == [yY]* ]]
 }
 
-# install_packages PACKAGE...: none of the services that packages bring along is started.
+# The links by which systemd and SysV init start services at boot.
+boot_links() { find /etc/systemd/system/*.wants /etc/rc[2-5S].d -type l \( -path '*.wants/*' -o -name 'S*' \) 2>/dev/null | sort; }
+
+# disable_since LINKS [sudo]: disables the services that were enabled after boot_links printed LINKS
+disable_since() {
+    local link
+    for link in $(comm -13 <(echo "$1") <(boot_links)); do
+        case $link in
+            /etc/rc*) [ ! -L "$link" ] || "${@:2}" update-rc.d "${link##*/S[0-9][0-9]}" disable ;;
+            *) "${@:2}" rm -f "$link" && echo "Not enabled at boot: ${link##*/}" ;;
+        esac
+    done
+}
+
+# install_packages PACKAGE...: none of the services that packages bring along is started, or stays enabled.
 install_packages() {
     local as_root=() shown="apt-get install $*"
     command -v apt-get >/dev/null || die "Missing here: $*" "These are the names of Debian's packages; install what your system calls them, then try again."
@@ -32,15 +46,16 @@ install_packages() {
     # in a shell of its own, at whose end the file goes again; one that was there before stays
     (
         policy=/usr/sbin/policy-rc.d
+        enabled=$(boot_links)
+        trap 'disable_since "$enabled" "${as_root[@]}"' EXIT
         if [ ! -e "$policy" ]; then
-            # shellcheck disable=SC2064
-            trap "${as_root[*]} rm -f $policy" EXIT
+            trap '"${as_root[@]}" rm -f "$policy"; disable_since "$enabled" "${as_root[@]}"' EXIT
             printf '#!/bin/sh\nexit 101\n' | "${as_root[@]}" tee "$policy" >/dev/null
             "${as_root[@]}" chmod 755 "$policy"
         fi
         "${as_root[@]}" apt-get -q update
         "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get -qy install --no-install-recommends "$@"
-    ) >&2 || die "apt-get could not install: $*"
+    ) </dev/null >&2 || die "apt-get could not install: $*"
 }
 
 is_jdk_25() { [ -x "$1/bin/javac" ] && [ -x "$1/bin/java" ] && grep -qE '^JAVA_VERSION="25["."]' "$1/release" 2>/dev/null; }
@@ -82,7 +97,7 @@ private_apt() {
         -o Dir::Cache="$dir/cache" -o Dir::State::status="$dir/nothing-installed" -o APT::Sandbox::User="$(id -un)" "$@"
 }
 
-# unpack_once NAME COMMAND...: has the command fill the folder NAME of the cache, once on this machine. What cannot be had is named, and is no failure.
+# unpack_once NAME COMMAND...: has the command fill the folder NAME of the cache, once on this machine. Ends the script if that fails.
 unpack_once() {
     local dir=$cache/$1
     [ -e "$dir/complete" ] && return
@@ -92,7 +107,14 @@ unpack_once() {
         flock 9
         [ -e "$dir/complete" ] && exit
         rm -rf "$dir" && mkdir "$dir" && cd "$dir" && "${@:2}" && touch complete
-    ) 9>"$cache/lock" >"$dir.log" 2>&1 || say "$1: skipped, it is not to be had here (log: $dir.log)"
+    ) 9>"$cache/lock" </dev/null >"$dir.log" 2>&1 || die "$1 could not be installed into $dir. The end of $dir.log:" "$(tail -n 5 "$dir.log")"
+}
+
+# unpack_from_conda NAME COMMAND...: the same for a command that calls micromamba
+unpack_from_conda() {
+    [ -e "$cache/$1/complete" ] || present micromamba \
+        || die "$1 comes from conda-forge, which needs micromamba on the PATH: https://mamba.readthedocs.io/en/latest/installation/micromamba-installation.html"
+    unpack_once "$@"
 }
 
 # Debian 12 and older have no JDK 25, but that of Debian 13 runs there beside the C library that it was built for.
@@ -120,7 +142,7 @@ provide_jdk() {
         if [ -n "$(apt-cache madison openjdk-25-jdk-headless 2>/dev/null)" ]; then
             install_packages openjdk-25-jdk-headless
         elif on_debian; then
-            unpack_once jdk-25 unpack_jdk
+            (unpack_once jdk-25 unpack_jdk) || :
         fi
     fi
     find_jdk || die "No JDK 25 here, and this script cannot get one." \
@@ -131,6 +153,7 @@ provide_jdk() {
 present() {
     case $1 in
         python3-*) /usr/bin/python3 -c "import ${1#python3-}" 2>/dev/null ;;
+        kill) type -P kill >/dev/null ;;
         postgres) compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || command -v postgres >/dev/null ;;
         *) command -v "$1" >/dev/null || [ -x "/usr/sbin/$1" ] || [ -x "/usr/lib/podman/$1" ] ;;
     esac
@@ -151,30 +174,20 @@ provide() {
     install_packages "${missing[@]}"
 }
 
-# Maven itself on JDK 25, which the formatter needs.
-bare_maven() {
-    local options package
+# Maven itself on JDK 25, so that the compiler and the formatter run inside it. It gets no input: the programs that it starts would be sent all of it.
+maven() {
+    local options
     options="--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -Xms512m"
     # C2 would take more time than it saves; without it, Java has less room for machine code than all the checks need
     options+=" -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=160m -XX:+UseTransparentHugePages -Xlog:pagesize=off"
-    # Error Prone works with the insides of javac
-    for package in api code comp file main model parser processing tree util; do
-        options+=" --add-opens=jdk.compiler/com.sun.tools.javac.$package=ALL-UNNAMED"
-    done
-    # lanes download side by side on a new machine, and resumable downloads share one temporary file
+    # two Mavens download side by side on a new machine, and resumable downloads share one temporary file
     options+=" -Daether.connector.resumeDownloads=false"
-    MAVEN_OPTS="$options -Xbootclasspath/a:target/compiler" mvn -B -ntp "$@"
-}
-
-# The same with the compiler inside it (decision 53).
-maven() {
-    if [ .ci/KeptPlugins.java -nt target/compiler/KeptPlugins.class ]; then
-        "$JAVA_HOME/bin/javac" -Xlint:all -Werror -d target/compiler .ci/KeptPlugins.java || return
-    fi
-    bare_maven -P one-compiler "$@"
+    LC_ALL=C.UTF-8 MAVEN_OPTS="$options ${MAVEN_OPTS:-}" mvn -B -ntp "$@" </dev/null
 }
 
 BUILD_TOOLS=(mvn:maven git:git)
+# All that ./demo and the quick tests need.
+DEMO_TOOLS=("${BUILD_TOOLS[@]}" postgres:postgresql kill:procps)
 LINT_TOOLS=(shellcheck:shellcheck)
 PACKAGE_TOOLS=(dh:debhelper dpkg-buildpackage:dpkg-dev fakeroot:fakeroot rpmbuild:rpm lowdown:lowdown zip:zip unzip:unzip jq:jq)
 SIGNING_TOOLS=(gpg:gpg gpg-agent:gpg-agent apt-ftparchive:apt-utils createrepo_c:createrepo-c)
@@ -194,10 +207,10 @@ POOLER_TOOLS=(pgbouncer:pgbouncer)
 BACKUP_TOOLS=(pgbackrest:pgbackrest barman:barman barman-wal-restore:barman-cli rsync:rsync ssh:openssh-client sshd:openssh-server)
 # What sets up an S3 server for backups.
 S3_TOOLS=(openssl:openssl curl:curl)
-# What containers need, and root; the tests are left out where they cannot be had.
+# What containers need, and root.
 CONTAINER_TOOLS=(podman:podman runc:runc netavark:netavark aardvark-dns:aardvark-dns iptables:iptables mmdebstrap:mmdebstrap)
-CLIENT_TOOLS=(haproxy:haproxy prometheus:prometheus patronictl:patroni python3-etcd:python3-etcd
-    python3-consul:python3-consul python3-kazoo:python3-kazoo)
+CLIENT_TOOLS=(haproxy:haproxy prometheus:prometheus)
+PATRONI_TOOLS=(patronictl:patroni python3-etcd:python3-etcd python3-consul:python3-consul python3-kazoo:python3-kazoo)
 
 # is_current FILE: whether it is there, and no source has changed since it was made
 is_current() { [ -e "$1" ] && [ -z "$(find . \( -name target -o -name .git \) -prune -o -newer "$1" -print -quit)" ]; }
@@ -210,15 +223,16 @@ names_this_commit() {
     [ "$(printf '%s\n' "$built" "$wanted" | sed -E 's/\.[0-9]{14}$//' | uniq | wc -l)" = 1 ]
 }
 
-# Whether the distribution with its caches and the tools are there, and no source has changed since: after ./test they are.
-# Only the tools' file is compared. It is made last, and the build itself changes the folder it-tests after the caches are made.
-is_built() { [ -r target/regent/lib/regent.aot ] && is_current it-tests/target/test.classpath && names_this_commit; }
+# is_built [FOLDER]: whether the distribution and the programs of it-tests in that folder are there, and no source has changed since.
+# Only the programs' file is compared, because it is made last.
+is_built() { is_current "${1:-it-tests/target}/test.classpath" && names_this_commit; }
 
 # package_with MAVEN-ARGUMENT...: names each module when it is begun; all else goes into the log
 package_with() {
     local log=target/build.log
     mkdir -p target
     say "Building (log: $log)"
+    rm -f it-tests/target/{,demo/}test.classpath
     (
         set -o pipefail
         maven -T 1C "$@" package 2>&1 | tee "$log" | sed -nuE 's|^\[INFO\] Building ([^ ]+) [^ ]+ +(\[[0-9]+/[0-9]+\])$|    \2 \1|p' >&2
@@ -227,21 +241,40 @@ package_with() {
     die "The build broke off; all of it is in $log."
 }
 
-# The distribution and the programs of it-tests, with the checks of formatter and compiler, without running a test.
+# The distribution, the programs of it-tests and the tests. The demo's build leaves the latter two out.
 build() { is_built || package_with -DskipTests; }
 
-# Marks a distribution that no check has seen and that has no caches. Every build begins that folder anew.
-UNCHECKED=target/regent/unchecked
-
-# As little as ./demo needs, unless all is built already.
 build_for_demo() {
     is_built && return
-    programs=it-tests/target/unchecked
-    is_current "$UNCHECKED" && [ -r "$programs/test.classpath" ] && names_this_commit && return
-    # Maven looks for changes in the demonstration's own files only, not in those that javac takes along
+    programs=it-tests/target/demo
+    is_built "$programs" && return
+    # Maven looks for changes in the demo's own files only, not in those that javac takes along
     rm -rf "$programs/classes"
-    package_with -P 'demo,!format'
-    echo 'Built by ./demo, without checks and caches.' >"$UNCHECKED"
+    package_with -P demo
+}
+
+# The distribution as it is released: with licences, SBOM and class caches.
+build_release() {
+    if ! is_built || [ ! -r target/regent/share/sbom.json ]; then package_with -P release -DskipTests; fi
+    cache_classes
+}
+
+# Gives the distribution its class caches. The training runs real clusters, so its lists are kept until the product changes.
+cache_classes() {
+    local kept=target/class-lists train=agent/distribution/src/main/dist/train product
+    [ ! -r target/regent/lib/regent.aot ] || return 0
+    # what the training finds depends on the servers that it can start
+    product=$({
+        find . -name target -prune -o \( -path '*/src/main/*' ! -path './it-tests/*' -o -name pom.xml \) -type f -print0 | sort -z | xargs -0 cat
+        compgen -G '/usr/lib/postgresql/*/bin/postgres' || :
+        command -v etcd || :
+    } | sha256sum)
+    if [ "$(cat "$kept/product" 2>/dev/null)" != "$product" ]; then
+        say "Training the class caches (logs: target/training)"
+        bash "$train" "$PWD/target/regent" </dev/null || die "The class caches could not be trained; see target/training."
+        rm -rf "$kept" && mkdir "$kept" && cp target/regent/lib/*.classes "$kept" && echo "$product" >"$kept/product"
+    fi
+    cp "$kept"/*.classes target/regent/lib && target/regent/bin/regent --make-cache || die "The class caches could not be made."
 }
 
 # Where the programs of it-tests are.

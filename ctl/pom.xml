@@ -9,10 +9,6 @@
   </parent>
   <artifactId>regent-ctl</artifactId>
 
-  <properties>
-    <lane.skip>${skip.agent}</lane.skip>
-  </properties>
-
   <dependencies>
     <!-- first, so that the store is found before all other libraries have been opened in search of it -->
     <dependency>

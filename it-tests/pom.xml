@@ -10,10 +10,8 @@
   <artifactId>regent-it-tests</artifactId>
 
   <properties>
-    <!-- the same classes run side by side on every machine -->
-    <failsafe.runOrder>alphabetical</failsafe.runOrder>
-    <!-- how many classes run at a time; five overload two processors -->
-    <it.forks>3</it.forks>
+    <!-- how many classes run at a time; the profile "clusters" raises it -->
+    <it.forks>1</it.forks>
   </properties>
 
   <dependencies>
@@ -33,14 +31,6 @@
       <groupId>org.assertj</groupId>
       <artifactId>assertj-core</artifactId>
       <scope>compile</scope>
-    </dependency>
-    <!-- For the order of "mvn -T" alone: real clusters miss their deadlines beside a simulation of the same priority. -->
-    <dependency>
-      <groupId>io.regent</groupId>
-      <artifactId>regent-agent-simulation</artifactId>
-      <version>${project.version}</version>
-      <type>pom</type>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
@@ -186,30 +176,33 @@
         </executions>
       </plugin>
       <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
+        <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <forkCount>${it.forks}</forkCount>
+          <!-- the same classes run side by side on every machine -->
+          <runOrder>alphabetical</runOrder>
           <environmentVariables>
             <!-- what it would clear up ends with the engine of the tests, and its image could not be had -->
             <TESTCONTAINERS_RYUK_DISABLED>true</TESTCONTAINERS_RYUK_DISABLED>
           </environmentVariables>
         </configuration>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
       </plugin>
     </plugins>
   </build>
 
   <profiles>
     <profile>
+      <id>clusters</id>
+      <properties>
+        <!-- five overload two processors -->
+        <it.forks>3</it.forks>
+      </properties>
+    </profile>
+    <profile>
       <id>demo</id>
       <build>
+        <!-- so that no other build takes this part of the harness for all of it -->
+        <directory>${project.basedir}/target/demo</directory>
         <plugins>
           <plugin>
             <artifactId>maven-compiler-plugin</artifactId>

@@ -10,7 +10,6 @@
   <artifactId>regent-postgres</artifactId>
 
   <properties>
-    <lane.skip>${skip.postgres}</lane.skip>
     <!-- a class whose tests wait for servers says that they may run side by side -->
     <junit.parallel>true</junit.parallel>
   </properties>

@@ -9,10 +9,6 @@
   </parent>
   <artifactId>regent-watchdog</artifactId>
 
-  <properties>
-    <lane.skip>${skip.dcs}</lane.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>net.java.dev.jna</groupId>

@@ -10,7 +10,6 @@
   <artifactId>regent-agent-daemon</artifactId>
 
   <properties>
-    <lane.skip>${skip.agent}</lane.skip>
     <!-- the tests of the supervisor wait for points in time, side by side and in a process of their own -->
     <junit.parallel>true</junit.parallel>
   </properties>

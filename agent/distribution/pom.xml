@@ -9,11 +9,10 @@
   </parent>
   <artifactId>regent-distribution</artifactId>
   <packaging>pom</packaging>
-  <description>Fills target/regent at the top with the programs, their libraries and their caches.</description>
+  <description>Fills target/regent at the top with the programs and their libraries.</description>
 
   <properties>
     <regent.distribution>${project.basedir}/../../target/regent</regent.distribution>
-    <sbom.phase>package</sbom.phase>
   </properties>
 
   <dependencies>
@@ -73,57 +72,6 @@
       </plugin>
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
-        <artifactId>license-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>list-libraries</id>
-            <phase>package</phase>
-            <goals>
-              <goal>add-third-party</goal>
-            </goals>
-            <configuration>
-              <acceptPomPackaging>true</acceptPomPackaging>
-              <includedScopes>compile,runtime</includedScopes>
-              <excludedGroups>io\.regent</excludedGroups>
-              <failOnMissing>true</failOnMissing>
-              <fileTemplate>${project.basedir}/src/main/packages/libraries.ftl</fileTemplate>
-              <outputDirectory>${regent.distribution}/share/notices</outputDirectory>
-              <thirdPartyFilename>libraries.txt</thirdPartyFilename>
-              <licenseMerges>
-                <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License Version 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
-                <licenseMerge>MIT|The MIT License</licenseMerge>
-                <licenseMerge>CDDL-1.0 or GPL-2.0 with Classpath-exception-2.0|CDDL + GPLv2 with classpath exception</licenseMerge>
-              </licenseMerges>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>begin-sbom</id>
-            <phase>${sbom.phase}</phase>
-            <goals>
-              <goal>makeBom</goal>
-            </goals>
-            <configuration>
-              <projectType>application</projectType>
-              <schemaVersion>1.6</schemaVersion>
-              <!-- It would be the same for all builds of a release. -->
-              <includeBomSerialNumber>false</includeBomSerialNumber>
-              <includeProvidedScope>false</includeProvidedScope>
-              <skipAttach>true</skipAttach>
-              <outputFormat>json</outputFormat>
-              <outputName>sbom</outputName>
-              <outputDirectory>${regent.distribution}/share</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
         <artifactId>exec-maven-plugin</artifactId>
         <executions>
           <execution>
@@ -146,24 +94,58 @@
   </build>
 
   <profiles>
+    <!-- What only ./package needs. -->
     <profile>
-      <id>demo</id>
-      <properties>
-        <license.skipAddThirdParty>true</license.skipAddThirdParty>
-        <sbom.phase>none</sbom.phase>
-      </properties>
+      <id>release</id>
       <build>
         <plugins>
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
-            <artifactId>exec-maven-plugin</artifactId>
+            <artifactId>license-maven-plugin</artifactId>
             <executions>
               <execution>
-                <id>add-launchers</id>
+                <id>list-libraries</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>add-third-party</goal>
+                </goals>
                 <configuration>
-                  <arguments combine.children="append">
-                    <argument>--no-caches</argument>
-                  </arguments>
+                  <acceptPomPackaging>true</acceptPomPackaging>
+                  <includedScopes>compile,runtime</includedScopes>
+                  <excludedGroups>io\.regent</excludedGroups>
+                  <failOnMissing>true</failOnMissing>
+                  <fileTemplate>${project.basedir}/src/main/packages/libraries.ftl</fileTemplate>
+                  <outputDirectory>${regent.distribution}/share/notices</outputDirectory>
+                  <thirdPartyFilename>libraries.txt</thirdPartyFilename>
+                  <licenseMerges>
+                    <licenseMerge>Apache-2.0|Apache 2.0|Apache License 2.0|Apache License Version 2.0|Apache License, Version 2.0|The Apache License, Version 2.0|The Apache Software License, Version 2.0|The Apache Software License, version 2.0</licenseMerge>
+                    <licenseMerge>MIT|The MIT License</licenseMerge>
+                    <licenseMerge>CDDL-1.0 or GPL-2.0 with Classpath-exception-2.0|CDDL + GPLv2 with classpath exception</licenseMerge>
+                  </licenseMerges>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>begin-sbom</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>makeBom</goal>
+                </goals>
+                <configuration>
+                  <projectType>application</projectType>
+                  <schemaVersion>1.6</schemaVersion>
+                  <!-- It would be the same for all builds of a release. -->
+                  <includeBomSerialNumber>false</includeBomSerialNumber>
+                  <includeProvidedScope>false</includeProvidedScope>
+                  <skipAttach>true</skipAttach>
+                  <outputFormat>json</outputFormat>
+                  <outputName>sbom</outputName>
+                  <outputDirectory>${regent.distribution}/share</outputDirectory>
                 </configuration>
               </execution>
             </executions>

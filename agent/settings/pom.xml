@@ -9,10 +9,6 @@
   </parent>
   <artifactId>regent-agent-settings</artifactId>
 
-  <properties>
-    <lane.skip>${skip.agent}</lane.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

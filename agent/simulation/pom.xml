@@ -9,12 +9,6 @@
   </parent>
   <artifactId>regent-agent-simulation</artifactId>
 
-  <properties>
-    <lane.skip>${skip.simulation}</lane.skip>
-    <!-- beside the real clusters this lane gets a tenth of a processor, and its longest test needs two minutes of one -->
-    <junit.timeout>40 m</junit.timeout>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

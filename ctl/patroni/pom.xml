@@ -10,10 +10,6 @@
   <artifactId>regent-ctl-patroni</artifactId>
   <description>patroni_aws, patroni_barman and patroni_wale_restore.</description>
 
-  <properties>
-    <lane.skip>${skip.agent}</lane.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

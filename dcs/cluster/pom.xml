@@ -9,10 +9,6 @@
   </parent>
   <artifactId>regent-dcs-cluster</artifactId>
 
-  <properties>
-    <lane.skip>${skip.dcs}</lane.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>

@@ -9,10 +9,6 @@
   </parent>
   <artifactId>regent-dcs-consul</artifactId>
 
-  <properties>
-    <lane.skip>${skip.dcs}</lane.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>
@@ -44,18 +40,6 @@
           <execution>
             <goals>
               <goal>test-jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- The tests against a real Consul wait for leases to end, which is too slow for every build. -->
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
             </goals>
           </execution>
         </executions>

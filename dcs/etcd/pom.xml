@@ -9,10 +9,6 @@
   </parent>
   <artifactId>regent-dcs-etcd</artifactId>
 
-  <properties>
-    <lane.skip>${skip.dcs}</lane.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>
@@ -31,21 +27,4 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
-
-  <build>
-    <plugins>
-      <!-- The tests against a real etcd wait for leases to end, which is too slow for every build. -->
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
 </project>

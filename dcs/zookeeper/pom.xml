@@ -9,10 +9,6 @@
   </parent>
   <artifactId>regent-dcs-zookeeper</artifactId>
 
-  <properties>
-    <lane.skip>${skip.dcs}</lane.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.regent</groupId>
@@ -71,18 +67,6 @@
           <execution>
             <goals>
               <goal>test-jar</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-      <!-- The tests against a real ZooKeeper wait for leases to end, which is too slow for every build. -->
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <executions>
-          <execution>
-            <goals>
-              <goal>integration-test</goal>
-              <goal>verify</goal>
             </goals>
           </execution>
         </executions>

@@ -9,13 +9,13 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
-/** Marks what {@code ./test all} runs and plain {@code ./test} skips. A single test gets it with {@code -Dregent.test.all=true}. */
+/** Marks what only a suite or {@code ./test NAME} runs. The quick tests and {@code ./test core} skip it. */
 public final class FullRun {
 
     private static final String PROPERTY = "regent.test.all";
-    private static final String REASON = "runs in ./test all";
+    private static final String REASON = "runs in its suite";
 
-    /** A long test. Each of its acceptance rows needs another test without this mark. */
+    /** A test that is long, or that needs root or more tools than the demo. */
     @Documented
     @Retention(RetentionPolicy.RUNTIME)
     @Target({ElementType.METHOD, ElementType.TYPE})
@@ -24,17 +24,17 @@ public final class FullRun {
 
     private FullRun() {}
 
-    /** Skips a case of a matrix in plain {@code ./test}, unless it represents the matrix there. */
+    /** Skips a case of a matrix in a short run, unless it represents the matrix there. */
     public static void onlyUnless(boolean representative) {
         assumeTrue(representative || isOn(), REASON);
     }
 
-    /** A number of rounds, seeds or members: the first for plain {@code ./test}, the second for {@code ./test all}. */
+    /** A number of rounds, seeds or members: the first for a short run, the second for a suite. */
     public static int count(int plain, int full) {
         return isOn() ? full : plain;
     }
 
-    /** Whether this is {@code ./test all}. */
+    /** Whether this is a full run. */
     public static boolean isOn() {
         return Boolean.getBoolean(PROPERTY);
     }

@@ -1,12 +1,13 @@
 package io.regent.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.ctl.command.Commands;
 import io.regent.ctl.usage.HelpText;
 import io.regent.ctl.usage.Syntax;
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -67,8 +68,9 @@ class ReferenceTest {
     }
 
     @Test
+    @FullRun.Only
     void zsh_completes_in_a_terminal(@TempDir Path home) throws IOException, InterruptedException {
-        assumeThat(Path.of("/usr/bin/zsh")).exists();
+        Prerequisite.require(Files.exists(Path.of("/usr/bin/zsh")), "zsh", "apt install zsh");
         Files.writeString(home.resolve(".zshrc"), """
                 autoload -U +X compinit bashcompinit && compinit -u -D && bashcompinit
                 . %s

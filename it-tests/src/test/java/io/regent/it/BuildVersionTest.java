@@ -101,8 +101,7 @@ class BuildVersionTest {
     @Test
     void a_build_is_outdated_by_a_commit_but_not_by_time() {
         run("touch New.java && echo " + version() + ".dirty.20260301110000 >target/regent/share/version");
-        run("mkdir -p target/regent/lib it-tests/target");
-        run("touch target/regent/lib/regent.aot it-tests/target/test.classpath");
+        run("mkdir -p it-tests/target && touch it-tests/target/test.classpath");
         assertThat(shell(". .ci/tools.sh; is_built").code()).isZero();
 
         commit("2026-03-02T00:00:00Z");

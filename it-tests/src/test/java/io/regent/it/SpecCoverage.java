@@ -26,8 +26,6 @@ record SpecCoverage(Set<String> rows, SortedMap<String, String> tested, SortedMa
     private static final Pattern ROW = Pattern.compile("^\\|\\s*([A-Z]+-\\d+)\\s*\\|", Pattern.MULTILINE);
     private static final Pattern ANNOTATION = Pattern.compile("@Spec\\(([^)]*)\\)");
     private static final Pattern ID = Pattern.compile("\"([^\"]*)\"");
-    private static final Pattern LONG_CLASS = Pattern.compile("^@FullRun\\.Only$", Pattern.MULTILINE);
-    private static final String LONG_METHOD = "@FullRun.Only";
     private static final int LINE_WIDTH = 110;
 
     static SpecCoverage of(Path lists, List<Path> sources, Path notCoveredHere) {
@@ -55,27 +53,6 @@ record SpecCoverage(Set<String> rows, SortedMap<String, String> tested, SortedMa
         return new SpecCoverage(rows, tested, elsewhere);
     }
 
-    /** Rows of which plain {@code ./test} runs no test, although {@code ./test all} does. */
-    static Set<String> onlyInFullRun(List<Path> sources) {
-        var full = new TreeSet<String>();
-        var plain = new TreeSet<String>();
-        for (var source : sources) {
-            var text = SourceTree.text(source);
-            boolean wholeClass = LONG_CLASS.matcher(text).find();
-            // no empty line stands between the annotations of one test
-            for (var paragraph : text.split("\n\n", -1)) {
-                var rows = wholeClass || paragraph.contains(LONG_METHOD) ? full : plain;
-                ANNOTATION
-                        .matcher(paragraph)
-                        .results()
-                        .flatMap(annotation -> ID.matcher(annotation.group(1)).results())
-                        .forEach(id -> rows.add(id.group(1)));
-            }
-        }
-        full.removeAll(plain);
-        return full;
-    }
-
     /** Ids that tests name and no list knows, each with the file: typing errors. */
     Map<String, String> unknown() {
         var unknown = new TreeMap<>(tested);
@@ -97,7 +74,7 @@ record SpecCoverage(Set<String> rows, SortedMap<String, String> tested, SortedMa
         return uncovered;
     }
 
-    /** The summary that {@code ./test} prints: how many, and which are missing, list by list. */
+    /** The summary in {@code target/spec-coverage.txt}: how many, and which are missing, list by list. */
     String report() {
         var text = new StringBuilder("Spec rows: %d, with tests: %d, not meant to be covered here: %d, without: %d%n"
                 .formatted(

@@ -27,22 +27,6 @@ class SpecCoverageTest {
     }
 
     @Test
-    void no_row_depends_on_the_full_run() throws IOException {
-        assertThat(SpecCoverage.onlyInFullRun(SourceTree.javaFiles())).isEmpty();
-    }
-
-    @Test
-    void a_row_whose_tests_are_all_long_is_found(@TempDir Path folder) throws IOException {
-        String spec = "@Spec" + "(\"%s\")\n";
-        Path methods = Files.writeString(
-                folder.resolve("SomeIT.java"),
-                (spec + "\n" + spec + spec + "    @FullRun.Only\n").formatted("HA-001", "HA-001", "HA-002"));
-        Path whole = Files.writeString(folder.resolve("LongIT.java"), "@FullRun.Only\n\n" + spec.formatted("HA-003"));
-
-        assertThat(SpecCoverage.onlyInFullRun(List.of(methods, whole))).containsExactly("HA-002", "HA-003");
-    }
-
-    @Test
     void rows_are_covered_excused_or_missing(@TempDir Path folder) throws IOException {
         Files.writeString(
                 folder.resolve("a.md"), "| HA-001 | a |\n| HA-002 | b |\n|HA-003| c |\nHA-009 is only spoken of\n");

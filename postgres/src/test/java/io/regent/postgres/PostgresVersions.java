@@ -29,6 +29,7 @@ public final class PostgresVersions {
             versions(version.resolve("usr/lib/postgresql")).forEach(programs -> add(found, programs));
         }
         versions(INSTALLED).forEach(programs -> add(found, programs));
+        Prerequisite.require(!found.isEmpty(), "PostgreSQL in " + INSTALLED, "apt install postgresql");
         return found;
     }
 
@@ -46,8 +47,9 @@ public final class PostgresVersions {
      * @throws AssertionError when it is not there
      */
     public static Path server(int version) {
-        return Optional.ofNullable(servers().get(version))
-                .orElseThrow(() -> new AssertionError("there is no PostgreSQL " + version));
+        Optional<Path> programs = Optional.ofNullable(servers().get(version));
+        Prerequisite.require(programs.isPresent(), "PostgreSQL " + version, ".ci/postgres-versions --servers");
+        return programs.orElseThrow();
     }
 
     private static List<Path> complete() {

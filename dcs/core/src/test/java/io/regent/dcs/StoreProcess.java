@@ -2,6 +2,7 @@ package io.regent.dcs;
 
 import io.regent.Standstill;
 import io.regent.ToolCache;
+import io.regent.postgres.Prerequisite;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -49,6 +50,13 @@ public final class StoreProcess implements AutoCloseable {
                 .map(folder -> Path.of(folder, name))
                 .filter(Files::isExecutable)
                 .findFirst();
+    }
+
+    /** The same, for a test that fails without the program. */
+    public static Path required(String name, String howToGet) {
+        Optional<Path> found = program(name);
+        Prerequisite.require(found.isPresent(), name, howToGet);
+        return found.orElseThrow();
     }
 
     /** Starts the server and waits until it accepts connections. */

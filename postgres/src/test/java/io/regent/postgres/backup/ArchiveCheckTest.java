@@ -1,8 +1,9 @@
 package io.regent.postgres.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.regent.FullRun;
+import io.regent.postgres.Prerequisite;
 import io.regent.postgres.server.Program;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,8 +39,10 @@ class ArchiveCheckTest {
     }
 
     @Test
+    @FullRun.Only
     void pgbackrest_needs_its_configuration_its_pg1_path_and_its_stanza() throws IOException, InterruptedException {
-        assumeTrue(Program.of(List.of("pgbackrest", "version")).run().succeeded());
+        Prerequisite.require(
+                Program.of(List.of("pgbackrest", "version")).run().succeeded(), "pgBackRest", "apt install pgbackrest");
         Path config = folder.resolve("a b.conf");
         Path data = Files.createDirectory(folder.resolve("data"));
         ArchiveCheck check =

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A primary that stops for good, and what of its log is in the archive then. Started by {@code LocalPostgresServerTest}. */
+/** A primary that stops for good, and what of its log is in the archive then. Started by {@code LocalPostgresServerIT}. */
 final class ArchivedServer {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -31,7 +31,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Fast shutdowns that PostgreSQL would never finish by itself. Started by {@code LocalPostgresServerTest}. */
+/** Fast shutdowns that PostgreSQL would never finish by itself. Started by {@code LocalPostgresServerIT}. */
 final class BlockedShutdowns {
 
     private static final Duration PG_CTL_TIMEOUT = Duration.ofSeconds(10);

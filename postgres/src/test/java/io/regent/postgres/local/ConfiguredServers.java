@@ -4,6 +4,7 @@ import static io.regent.postgres.local.Watching.await;
 import static io.regent.postgres.local.Watching.until;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Seeds;
 import io.regent.postgres.Authentication;
 import io.regent.postgres.BootstrapPlan;
 import io.regent.postgres.ClonePlan;
@@ -46,7 +47,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** How settings reach two real servers. Started by {@code LocalPostgresServerTest}, in a process that may not run as root. */
+/** How settings reach two real servers. Started by {@code LocalPostgresServerIT}, in a process that may not run as root. */
 final class ConfiguredServers {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);
@@ -228,9 +229,7 @@ final class ConfiguredServers {
 
     /** Random changes: what is pending is what the server would run with after a restart and does not run with now. */
     private void aRestartIsPendingExactlyWhenAValueDiffers() throws Exception {
-        long seed = System.nanoTime();
-        System.out.println("seed " + seed);
-        var random = new Random(seed);
+        var random = new Random(Seeds.current());
         var differing = new HashSet<String>();
         var configured = new LinkedHashMap<>(settingsOfA.parameters());
         for (int change = 0; change < CHANGES; change++) {

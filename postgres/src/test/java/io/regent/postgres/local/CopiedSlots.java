@@ -48,7 +48,7 @@ import java.util.stream.IntStream;
 
 /**
  * A standby that joins while the consumers of logical slots are away, further behind than the log that the standby begins with, and that is
- * promoted before they return. Started by {@code LocalPostgresServerTest}, in a process that may not run as root.
+ * promoted before they return. Started by {@code LocalPostgresServerIT}, in a process that may not run as root.
  */
 final class CopiedSlots {
 

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Copies of a real server that cannot be finished: each says why and leaves nothing behind that would be in the way of the next one.
- * Started by {@code LocalPostgresServerTest}.
+ * Started by {@code LocalPostgresServerIT}.
  */
 final class FailedCopies {
 

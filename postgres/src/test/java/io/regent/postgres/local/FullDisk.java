@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A small disk, and what does not go well on it. Started by {@code LocalPostgresServerTest}, which mounts that disk. */
+/** A small disk, and what does not go well on it. Started by {@code LocalPostgresServerIT}, which mounts that disk. */
 final class FullDisk {
 
     private FullDisk() {}

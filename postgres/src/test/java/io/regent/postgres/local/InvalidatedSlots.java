@@ -30,7 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** What the agent and the doctor read of slots that fall behind until PostgreSQL invalidates them. Started by {@code LocalPostgresServerTest}. */
+/** What the agent and the doctor read of slots that fall behind until PostgreSQL invalidates them. Started by {@code LocalPostgresServerIT}. */
 final class InvalidatedSlots {
 
     private static final int HAS_WAL_STATUS = 130000;

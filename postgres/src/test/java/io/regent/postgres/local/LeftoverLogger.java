@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The HA cycle finds the logger without its postmaster: after a shutdown, then after a crash. Started by {@code LocalPostgresServerTest}. */
+/** The HA cycle finds the logger without its postmaster: after a shutdown, then after a crash. Started by {@code LocalPostgresServerIT}. */
 final class LeftoverLogger {
 
     static final String CRASH = "The postmaster is killed";

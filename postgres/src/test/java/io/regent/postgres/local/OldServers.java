@@ -32,7 +32,7 @@ import java.util.Optional;
 
 /**
  * Two servers of a version before 12, of which there is no more than the server program, so that {@code pg_basebackup} is that of a newer
- * version, which copies older servers as well. Started by {@code LocalPostgresServerTest}, in a process that may not run as root.
+ * version, which copies older servers as well. Started by {@code LocalPostgresServerIT}, in a process that may not run as root.
  */
 final class OldServers {
 

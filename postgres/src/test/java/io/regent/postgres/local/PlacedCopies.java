@@ -29,7 +29,7 @@ import java.util.Set;
 
 /**
  * Copies for a server whose socket is in its data, and whose log and tablespace are on volumes of their own. Started by
- * {@code LocalPostgresServerTest}.
+ * {@code LocalPostgresServerIT}.
  */
 final class PlacedCopies {
 

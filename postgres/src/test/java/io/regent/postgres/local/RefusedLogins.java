@@ -35,7 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Passwords change behind the agents' backs, and a failover follows. Started by {@code LocalPostgresServerTest}. */
+/** Passwords change behind the agents' backs, and a failover follows. Started by {@code LocalPostgresServerIT}. */
 final class RefusedLogins {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);

@@ -36,7 +36,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * New clusters made by initdb with a program that runs afterwards, and by programs of the operator's own. Started by
- * {@code LocalPostgresServerTest}, in a process that may not run as root.
+ * {@code LocalPostgresServerIT}, in a process that may not run as root.
  */
 final class RestoredServers {
 

@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 
 /**
  * A primary that crashed apart from the new one, and everything that may be in the way of its return. Started by
- * {@code LocalPostgresServerTest}.
+ * {@code LocalPostgresServerIT}.
  */
 final class RewoundServers {
 

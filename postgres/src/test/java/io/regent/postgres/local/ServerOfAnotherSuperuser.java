@@ -14,7 +14,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** A new server whose bootstrap superuser is not the agent's role. Started by {@code LocalPostgresServerTest}. */
+/** A new server whose bootstrap superuser is not the agent's role. Started by {@code LocalPostgresServerIT}. */
 final class ServerOfAnotherSuperuser {
 
     private ServerOfAnotherSuperuser() {}

@@ -32,7 +32,7 @@ import java.util.Optional;
 
 /**
  * Two servers whose administrator has set defaults that suit applications, and would end, hinder or lock out the agent's sessions. Started by
- * {@code LocalPostgresServerTest}, in a process that may not run as root.
+ * {@code LocalPostgresServerIT}, in a process that may not run as root.
  */
 final class ServersWithDefaults {
 

@@ -41,7 +41,7 @@ import java.util.Optional;
 
 /**
  * What may go wrong with a server, and what the operator is told of it. The programs are found by PATH. Started by
- * {@code LocalPostgresServerTest}, in a process that may not run as root.
+ * {@code LocalPostgresServerIT}, in a process that may not run as root.
  */
 final class TroubledServers {
 

@@ -51,7 +51,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 
-/** The life of two real servers, in one process that may not run as root. Started by {@code LocalPostgresServerTest}. */
+/** The life of two real servers, in one process that may not run as root. Started by {@code LocalPostgresServerIT}. */
 final class TwoServers {
 
     private static final Duration LIMIT = Duration.ofSeconds(90);

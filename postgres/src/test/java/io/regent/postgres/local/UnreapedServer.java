@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /**
  * A server in a container whose process 1 reaps nobody, so that it stays in the process table when it has ended. Started by
- * {@code LocalPostgresServerTest} as that process 1.
+ * {@code LocalPostgresServerIT} as that process 1.
  */
 final class UnreapedServer {
 

@@ -6,7 +6,7 @@ import io.regent.postgres.upgrade.UpgradeOrder;
 import java.nio.file.Path;
 import java.util.Map;
 
-/** An index on a regular expression that matches a newline only from 14 on, in an upgrade from 13. Started by {@code LocalPostgresServerTest}. */
+/** An index on a regular expression that matches a newline only from 14 on, in an upgrade from 13. Started by {@code LocalPostgresServerIT}. */
 final class UpgradedPatternIndexes {
     private static final String MATCHES = "body ~ '(?n)a\\Db'";
 

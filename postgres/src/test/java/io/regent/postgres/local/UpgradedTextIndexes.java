@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /**
  * Indexes that the release notes of 18 and 19 name, in an upgrade from 17. The builtin provider has one collation version for ever, so only the rules from
- * those notes can find them. Started by {@code LocalPostgresServerTest}.
+ * those notes can find them. Started by {@code LocalPostgresServerIT}.
  */
 final class UpgradedTextIndexes {
 

@@ -1,7 +1,6 @@
 package io.regent.postgres.parameters;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
 import io.regent.postgres.PostgresVersions;
@@ -55,9 +54,7 @@ class SettingsCatalogueTest {
     }
 
     static Stream<Integer> versions() {
-        var versions = PostgresVersions.servers().keySet();
-        assumeTrue(!versions.isEmpty(), "PostgreSQL is not installed");
-        return versions.stream();
+        return PostgresVersions.servers().keySet().stream();
     }
 
     @Test

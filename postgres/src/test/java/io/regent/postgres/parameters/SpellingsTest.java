@@ -1,7 +1,6 @@
 package io.regent.postgres.parameters;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
 import io.regent.Spec;
@@ -74,7 +73,6 @@ class SpellingsTest {
 
     static Stream<Arguments> spellings() {
         var versions = PostgresVersions.servers().keySet();
-        assumeTrue(!versions.isEmpty(), "PostgreSQL is not installed");
         var oldest = PostgresVersions.servers().firstKey();
         var newest = PostgresVersions.servers().lastKey();
         return versions.stream()

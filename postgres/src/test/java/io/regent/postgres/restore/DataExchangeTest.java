@@ -2,8 +2,9 @@ package io.regent.postgres.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.regent.FullRun;
+import io.regent.postgres.Prerequisite;
 import io.regent.postgres.SampleSettings;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.FileMoves;
@@ -186,6 +187,7 @@ class DataExchangeTest {
     }
 
     @Test
+    @FullRun.Only
     void an_abort_needs_no_space_when_the_old_wal_has_filled_the_data_volume() throws Exception {
         mount(
                 "-t",
@@ -216,6 +218,7 @@ class DataExchangeTest {
     }
 
     @Test
+    @FullRun.Only
     void a_bind_mount_inside_the_data_directory_is_refused() throws Exception {
         lay(Layout.PLAIN);
         Path wal = data.resolve("pg_wal");
@@ -230,6 +233,7 @@ class DataExchangeTest {
     }
 
     @Test
+    @FullRun.Only
     void data_in_the_lower_layer_of_an_overlay_are_refused_before_they_are_moved() throws Exception {
         Path layers = Files.createDirectory(folder.resolve("layers"));
         Path merged = Files.createDirectory(folder.resolve("merged"));
@@ -261,12 +265,13 @@ class DataExchangeTest {
     }
 
     private static void mount(String... arguments) throws InterruptedException {
-        assumeTrue(
+        Prerequisite.require(
                 Program.of(Stream.concat(Stream.of("mount"), Stream.of(arguments))
                                 .toList())
                         .run()
                         .succeeded(),
-                "a volume of its own needs root");
+                "root, for namespaces and mounts",
+                "run it with sudo");
     }
 
     private static void unmount(Path directory) throws InterruptedException {

@@ -1,7 +1,6 @@
 package io.regent.postgres.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -130,9 +129,7 @@ class ParameterCheckTest {
     }
 
     static Stream<Integer> versions() {
-        var versions = PostgresVersions.servers().keySet();
-        assumeTrue(!versions.isEmpty(), "PostgreSQL is not installed");
-        return versions.stream();
+        return PostgresVersions.servers().keySet().stream();
     }
 
     @Test
@@ -162,8 +159,6 @@ class ParameterCheckTest {
     }
 
     private static Path newest() {
-        var versions = PostgresVersions.servers();
-        assumeTrue(!versions.isEmpty(), "PostgreSQL is not installed");
-        return PostgresVersions.server(versions.lastKey());
+        return PostgresVersions.server(PostgresVersions.servers().lastKey());
     }
 }

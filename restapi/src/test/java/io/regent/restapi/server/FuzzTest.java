@@ -4,6 +4,7 @@ import static io.regent.restapi.TestSettings.PLAIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
+import io.regent.Seeds;
 import io.regent.restapi.FakeDecisions;
 import io.regent.restapi.FakeOperations;
 import io.regent.restapi.FakeStatus;
@@ -93,10 +94,9 @@ class FuzzTest {
         server.close();
     }
 
-    /** To repeat a history, give its seed as {@code -Dregent.fuzz.seed}. */
     @Test
     void a_damaged_request_harms_nobody() {
-        long seed = Long.getLong("regent.fuzz.seed", System.nanoTime());
+        long seed = Seeds.current();
         IntStream.range(0, CLIENTS).parallel().forEach(number -> {
             var random = new Random(seed + number);
             for (int i = 0; i < REQUESTS / CLIENTS; i++) {

@@ -12,7 +12,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** Gives orders to a console from two addresses, and prints what came of each. Started by {@link StrangerTest}, in a network of its own. */
+/** Gives orders to a console from two addresses, and prints what came of each. Started by {@link StrangerIT}, in a network of its own. */
 final class StrangerTry {
 
     static final String MEMBER = "192.0.2.1";

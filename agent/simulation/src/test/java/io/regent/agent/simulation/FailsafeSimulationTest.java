@@ -3,6 +3,7 @@ package io.regent.agent.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
+import io.regent.Seeds;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.world.Wiring;
@@ -63,11 +64,10 @@ class FailsafeSimulationTest {
     }
 
     @Test
-    @FullRun.Only
-    void fresh_seeds_make_no_second_writer() {
-        List<Long> fresh = new Random().longs(10).boxed().toList();
-        System.out.println("fresh seeds: " + fresh);
-        assertSound(THREE, fresh);
+    void drawn_seeds_make_no_second_writer() {
+        assertSound(
+                THREE,
+                new Random(Seeds.current()).longs(FullRun.count(2, 10)).boxed().toList());
     }
 
     @Test

@@ -11,7 +11,6 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.function.Supplier;
@@ -57,16 +56,6 @@ class SimulationTest {
     }
 
     @Test
-    @FullRun.Only
-    void fresh_seeds_keep_every_promise() {
-        List<Long> fresh = new Random().longs(40).boxed().toList();
-        System.out.println("fresh seeds: " + fresh);
-
-        assertSound(FreshSettings.DEFAULT.histories(3, LENGTH), fresh);
-        assertSound(FreshSettings.PATRONI.histories(3, LENGTH), fresh);
-    }
-
-    @Test
     void a_cluster_of_five_keeps_every_promise() {
         assertSound(new Histories(5, LENGTH, Kind.random(), Wiring.whole()), seeds(301, 330));
     }
@@ -106,7 +95,7 @@ class SimulationTest {
         };
     }
 
-    /** The whole range in {@code ./test all}, and its first fifth in {@code ./test}. */
+    /** The whole range in the suite, and its first fifth in the quick tests. */
     static List<Long> seeds(int first, int last) {
         int all = last - first + 1;
         return LongStream.range(first, first + FullRun.count(Math.ceilDiv(all, 5), all))

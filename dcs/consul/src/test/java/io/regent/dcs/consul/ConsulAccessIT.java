@@ -30,11 +30,9 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Who may talk to a Consul that lets in only whom it knows, by certificate and by token. */
-@EnabledIf(value = "io.regent.dcs.consul.ConsulAgent#isInstalled", disabledReason = "there is no consul here")
 class ConsulAccessIT {
 
     private static final MemberName PG_1 = new MemberName("pg-1");

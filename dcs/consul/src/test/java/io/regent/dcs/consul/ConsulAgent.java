@@ -53,7 +53,7 @@ public final class ConsulAgent implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        String program = StoreProcess.program("consul").orElseThrow().toString();
+        String program = StoreProcess.required("consul", ".ci/stores").toString();
         agent.process.start(
                 List.of(
                         program,

@@ -6,9 +6,7 @@ import io.regent.dcs.DcsStoreContract;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 
-@EnabledIf(value = "io.regent.dcs.consul.ConsulAgent#isInstalled", disabledReason = "there is no consul here")
 class ConsulContractIT extends DcsStoreContract {
 
     private static ConsulAgent agent;

@@ -29,10 +29,8 @@ import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /** What Consul shows of a member, seen by Consul's own interface. */
-@EnabledIf(value = "io.regent.dcs.consul.ConsulAgent#isInstalled", disabledReason = "there is no consul here")
 class ConsulServerIT {
 
     private static final MemberName PG_1 = new MemberName("pg-1");

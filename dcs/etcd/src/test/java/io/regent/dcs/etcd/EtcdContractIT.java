@@ -16,11 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 
-@EnabledIf(
-        value = "io.regent.dcs.adapter.etcd.EtcdServer#isInstalled",
-        disabledReason = "etcd or etcdctl is not on the PATH")
 class EtcdContractIT extends DcsStoreContract {
 
     private static EtcdServer server;

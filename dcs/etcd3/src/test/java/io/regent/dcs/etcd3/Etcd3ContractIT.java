@@ -7,11 +7,7 @@ import io.regent.dcs.adapter.etcd.EtcdServer;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 
-@EnabledIf(
-        value = "io.regent.dcs.adapter.etcd.EtcdServer#isInstalled",
-        disabledReason = "etcd or etcdctl is not on the PATH")
 class Etcd3ContractIT extends DcsStoreContract {
 
     private static EtcdServer server;

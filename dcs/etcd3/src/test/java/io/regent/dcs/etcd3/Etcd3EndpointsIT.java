@@ -28,14 +28,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A leader keeps its lease while one of many endpoints is good, and knows that it does not know when none is. */
-@EnabledIf(
-        value = "io.regent.dcs.adapter.etcd.EtcdServer#isInstalled",
-        disabledReason = "etcd or etcdctl is not on the PATH")
 class Etcd3EndpointsIT {
 
     private static final ClusterPath PATH = new ClusterPath("service", "demo");

@@ -26,12 +26,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /** A leader keeps its lease through everything that happens to one etcd server or to the way to it. */
-@EnabledIf(
-        value = "io.regent.dcs.adapter.etcd.EtcdServer#isInstalled",
-        disabledReason = "etcd or etcdctl is not on the PATH")
 class Etcd3FaultsIT {
 
     private static final ClusterPath PATH = new ClusterPath("service", "demo");

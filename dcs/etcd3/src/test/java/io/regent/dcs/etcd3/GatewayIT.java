@@ -15,12 +15,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /** A look through the JSON gateway finds what the store finds, or leaves it to the store. */
-@EnabledIf(
-        value = "io.regent.dcs.adapter.etcd.EtcdServer#isInstalled",
-        disabledReason = "etcd or etcdctl is not on the PATH")
 class GatewayIT {
 
     private static final ClusterPath PATH = new ClusterPath("service", "demo");

@@ -9,12 +9,8 @@ import io.regent.dcs.adapter.etcd.EtcdServer;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 /** The same contract where nothing but HTTP comes through to etcd. */
-@EnabledIf(
-        value = "io.regent.dcs.adapter.etcd.EtcdServer#isInstalled",
-        disabledReason = "etcd or etcdctl is not on the PATH")
 class HttpContractIT extends DcsStoreContract {
 
     private static EtcdServer server;

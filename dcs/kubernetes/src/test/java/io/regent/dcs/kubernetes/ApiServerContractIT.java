@@ -3,12 +3,8 @@ package io.regent.dcs.kubernetes;
 import io.regent.FullRun;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.condition.EnabledIf;
 
 @FullRun.Only
-@EnabledIf(
-        value = "io.regent.dcs.kubernetes.RealApiServer#isInstalled",
-        disabledReason = "there is no kube-apiserver here, see .ci/kube-apiserver")
 class ApiServerContractIT extends KubernetesContract {
 
     private static RealApiServer api;

@@ -41,12 +41,6 @@ final class RealApiServer implements KubernetesUnderTest {
     private final StoreProcess process = new StoreProcess("kube-apiserver");
     private final HttpServers client;
 
-    /** Whether this machine has what the tests need; {@code .ci/kube-apiserver} unpacks it. */
-    static boolean isInstalled() {
-        return EtcdServer.isInstalled()
-                && StoreProcess.program("kube-apiserver").isPresent();
-    }
-
     RealApiServer() {
         client = new HttpServers(
                 List.of(URI.create(address())), Optional.of(trusting()), Map.of("Authorization", "Bearer " + token()));
@@ -60,7 +54,8 @@ final class RealApiServer implements KubernetesUnderTest {
         }
         process.start(
                 List.of(
-                        StoreProcess.program("kube-apiserver").orElseThrow().toString(),
+                        StoreProcess.required("kube-apiserver", ".ci/kube-apiserver")
+                                .toString(),
                         "--etcd-servers=http://" + etcd.address(),
                         "--bind-address=127.0.0.1",
                         // Otherwise it needs a default route to find an address of its own.

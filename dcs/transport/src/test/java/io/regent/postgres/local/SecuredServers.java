@@ -36,7 +36,7 @@ import java.util.Optional;
 
 /**
  * How the agent, its standby and the programs log in at two servers that want a certificate of everybody, and what is left of the secrets
- * after all that. Started by {@link SecuredServersTest}, in a process that may not run as root.
+ * after all that. Started by {@link SecuredServersIT}, in a process that may not run as root.
  */
 final class SecuredServers {
 

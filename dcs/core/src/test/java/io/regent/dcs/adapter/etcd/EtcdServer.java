@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** A real etcd of one member, on loopback. */
 public final class EtcdServer implements AutoCloseable {
@@ -22,14 +21,10 @@ public final class EtcdServer implements AutoCloseable {
     private final int peerPort = FreePorts.next();
     private final StoreProcess process = new StoreProcess("etcd");
 
-    /** Whether this machine has what the tests need. */
-    public static boolean isInstalled() {
-        return Stream.of("etcd", "etcdctl")
-                .allMatch(program -> StoreProcess.program(program).isPresent());
-    }
-
     /** Starts etcd and waits until it serves; with a certificate among the options it speaks TLS. */
     public static EtcdServer start(String... options) {
+        StoreProcess.required("etcd", "apt install etcd-server");
+        StoreProcess.required("etcdctl", "apt install etcd-client");
         var server = new EtcdServer();
         server.process.start(server.command(List.of(options)), server.clientPort);
         return server;

@@ -3,6 +3,7 @@ package io.regent.dcs.raft.member;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
+import io.regent.Seeds;
 import io.regent.Spec;
 import io.regent.dcs.HostPort;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ class CutLinksIT {
     /** The voter that was cut off needs entries or a snapshot, and is needed for the quorum before or after it has caught up. */
     @Test
     void two_of_three_voters_commit_although_one_of_them_was_behind() throws Exception {
-        var random = new Random();
+        var random = new Random(Seeds.current());
         try (var store = new CutStore(folder, 3, random, SNAPSHOT_EVERY)) {
             store.awaitFirstEntries(TO_COMMIT);
             for (int round = 0; round < ROUNDS; round++) {
@@ -64,7 +65,7 @@ class CutLinksIT {
 
     @Test
     void a_leader_without_a_quorum_steps_down_although_writes_keep_arriving() throws Exception {
-        try (var store = new CutStore(folder, 3, new Random())) {
+        try (var store = new CutStore(folder, 3, new Random(Seeds.current()))) {
             store.awaitFirstEntries(TO_COMMIT);
             HostPort leader = store.leader();
 
@@ -75,7 +76,8 @@ class CutLinksIT {
     }
 
     private Void cutLinks(int number, int members) throws Exception {
-        try (var store = new CutStore(folder.resolve("store-" + number), members, new Random())) {
+        try (var store =
+                new CutStore(folder.resolve("store-" + number), members, new Random(Seeds.current() + number))) {
             for (int cut = 0; cut < CUTS / STORES; cut++) {
                 store.cut();
             }

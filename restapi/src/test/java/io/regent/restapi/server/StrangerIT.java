@@ -1,24 +1,25 @@
 package io.regent.restapi.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A caller from another host. Every loopback address counts as this host, so that it takes a network namespace to be one. */
-class StrangerTest {
+class StrangerIT {
 
     private static final String NETWORK = "ip link set lo up && ip address add %s dev lo && ip address add %s dev lo"
             .formatted(StrangerTry.MEMBER, StrangerTry.STRANGER);
 
     @Test
     void the_console_passes_orders_on_for_this_host_and_for_who_has_the_password() throws Exception {
-        assumeThat(inANetworkOfItsOwn("true").waitFor())
-                .as("network namespaces need root, and ip of iproute2")
-                .isZero();
+        Prerequisite.require(
+                inANetworkOfItsOwn("true").waitFor() == 0,
+                "root and iproute2",
+                "apt install iproute2, and run it with sudo");
 
         Process process = inANetworkOfItsOwn(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

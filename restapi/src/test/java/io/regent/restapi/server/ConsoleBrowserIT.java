@@ -4,7 +4,6 @@ import static io.regent.restapi.TestNode.ME;
 import static io.regent.restapi.TestNode.OTHER;
 import static io.regent.restapi.TestNode.member;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
 import io.regent.dcs.Cluster;
@@ -20,6 +19,7 @@ import io.regent.dcs.Versioned;
 import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.audit.Actor;
 import io.regent.dcs.audit.AuditEntry;
+import io.regent.postgres.Prerequisite;
 import io.regent.postgres.VolumeSpace;
 import io.regent.postgres.WorkProgress;
 import io.regent.postgres.WorkProgress.Amount;
@@ -58,7 +58,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** What somebody sees of a cluster in trouble, in a real browser. With {@code -Dgolden=rewrite} it makes the pictures of the manual, and more. */
-class ConsoleBrowserTest {
+class ConsoleBrowserIT {
 
     private static final boolean MAKES_PICTURES = "rewrite".equals(System.getProperty("golden"));
     private static final Path MANUAL = Path.of("../docs/pictures");
@@ -88,7 +88,7 @@ class ConsoleBrowserTest {
 
     @BeforeAll
     static void startBrowser() {
-        assumeTrue(Browser.program().isPresent(), "chromium is not installed");
+        Prerequisite.require(Browser.program().isPresent(), "Chromium", "apt install chromium");
         browser = Browser.start();
     }
 

@@ -1,10 +1,10 @@
 package io.regent.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.Script;
 import io.regent.Spec;
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,7 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The launcher as the first process of a container, with a program in the place of Java that reaps nothing, as Java does. */
-class AgentLauncherTest {
+class AgentLauncherIT {
 
     private static final String LOSES_A_CHILD_AND_IS_TOLD_TO_STOP = """
             #!/bin/sh
@@ -60,7 +60,8 @@ class AgentLauncherTest {
 
     @BeforeEach
     void programs() throws Exception {
-        assumeTrue(run(List.of("true")).waitFor() == 0, "no process can be number 1 here");
+        Prerequisite.require(
+                run(List.of("true")).waitFor() == 0, "root, for namespaces and mounts", "run it with sudo");
         Files.createDirectory(home.resolve("bin"));
     }
 

@@ -2,11 +2,12 @@ package io.regent.postgres.local;
 
 import static io.regent.postgres.local.Watching.until;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
+import io.regent.Seeds;
 import io.regent.Spec;
 import io.regent.postgres.PostgresVersions;
+import io.regent.postgres.Prerequisite;
 import io.regent.postgres.files.RecoveryConf;
 import io.regent.postgres.version.MajorVersion;
 import java.io.Closeable;
@@ -34,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * for each of them waits a lot.
  */
 @Execution(ExecutionMode.CONCURRENT)
-class LocalPostgresServerTest {
+class LocalPostgresServerIT {
 
     private static final String USER = "postgres";
     private static final String SMALL_DISK = "/mnt";
@@ -45,7 +46,6 @@ class LocalPostgresServerTest {
         "LES-050", "LES-061", "LES-096", "API-046"
     })
     void two_servers_live_through_bootstrap_clone_switchover_divergence_rewind_and_crash() throws Exception {
-        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
         lives(TwoServers.class, PostgresVersions.present().lastKey());
     }
 
@@ -55,21 +55,18 @@ class LocalPostgresServerTest {
         "HA-105", "HA-106", "HA-108", "HA-110", "IF-011", "LES-112"
     })
     void servers_are_made_and_restored_by_programs_of_the_operator() throws Exception {
-        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
         lives(RestoredServers.class, PostgresVersions.present().lastKey());
     }
 
     @Test
     @Spec({"LES-074", "LES-080"})
     void copies_that_fail_say_why_and_leave_nothing_in_the_way() throws Exception {
-        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
         lives(FailedCopies.class, PostgresVersions.present().lastKey());
     }
 
     @Test
     @Spec("LES-110")
     void a_copy_leaves_the_log_and_the_tablespaces_in_their_places() throws Exception {
-        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
         lives(PlacedCopies.class, PostgresVersions.present().lastKey());
     }
 
@@ -88,7 +85,6 @@ class LocalPostgresServerTest {
     @Test
     @Spec("HA-156")
     void a_primary_that_stops_for_good_leaves_no_commit_out_of_the_archive() throws Exception {
-        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
         assertThat(lives(ArchivedServer.class, PostgresVersions.present().lastKey()))
                 .doesNotContain("their postmaster has exited");
     }
@@ -117,8 +113,7 @@ class LocalPostgresServerTest {
     @Test
     @Spec("LES-105")
     void a_copy_that_is_larger_than_the_disk_says_so_and_leaves_nothing() throws Exception {
-        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
-        assumeTrue(works(withSmallDisk()), "no disk can be mounted here");
+        Prerequisite.require(works(withSmallDisk()), "root, for namespaces and mounts", "run it with sudo");
         lives(FullDisk.class, PostgresVersions.present().lastKey(), withSmallDisk());
     }
 
@@ -130,9 +125,8 @@ class LocalPostgresServerTest {
     @Test
     @Spec("IF-003")
     void a_stopped_server_that_nobody_reaps_is_a_stopped_server() throws Exception {
-        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
         List<String> asFirstProcess = List.of("unshare", "--pid", "--fork", "--mount-proc");
-        assumeTrue(works(asFirstProcess), "no process can be number 1 here");
+        Prerequisite.require(works(asFirstProcess), "root, for namespaces and mounts", "run it with sudo");
         lives(UnreapedServer.class, PostgresVersions.present().lastKey(), asFirstProcess);
     }
 
@@ -147,7 +141,6 @@ class LocalPostgresServerTest {
     @Test
     @Spec({"CFG-100", "CFG-171", "IF-015", "IF-016", "LES-058", "LES-060"})
     void what_is_wrong_with_a_server_is_named_and_nothing_is_lost() throws Exception {
-        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
         lives(TroubledServers.class, PostgresVersions.present().lastKey());
     }
 
@@ -232,7 +225,6 @@ class LocalPostgresServerTest {
     }
 
     private static void upgrades(Class<?> story, int from, int to) throws Exception {
-        assumeTrue(PostgresVersions.present().keySet().containsAll(List.of(from, to)), "see .ci/postgres-versions");
         lives(story, from, List.of("env", UpgradedMember.NEW_BINARIES + "=" + PostgresVersions.server(to)));
     }
 
@@ -244,7 +236,6 @@ class LocalPostgresServerTest {
     }
 
     static Stream<Integer> oldestAndNewestServer() {
-        assumeTrue(!PostgresVersions.servers().isEmpty(), "PostgreSQL is not installed");
         return Stream.of(
                         PostgresVersions.servers().firstKey(),
                         PostgresVersions.servers().lastKey())
@@ -253,7 +244,6 @@ class LocalPostgresServerTest {
 
     /** The oldest and the newest, for recovery is configured in other ways by and by. */
     static Stream<Integer> versions() {
-        assumeTrue(!PostgresVersions.present().isEmpty(), "PostgreSQL is not installed");
         return Stream.of(
                         PostgresVersions.present().firstKey(),
                         PostgresVersions.present().lastKey())
@@ -273,8 +263,7 @@ class LocalPostgresServerTest {
         var versions = PostgresVersions.servers()
                 .subMap(MajorVersion.supported(MajorVersion.OLDEST).orElseThrow(), RecoveryConf.REPLACED)
                 .keySet();
-        assumeTrue(!versions.isEmpty(), "no version before 12 is here");
-        assumeTrue(!PostgresVersions.present().isEmpty(), "there is no pg_basebackup");
+        Prerequisite.require(!versions.isEmpty(), "a PostgreSQL before 12", ".ci/postgres-versions --servers");
         return versions.stream();
     }
 
@@ -315,6 +304,7 @@ class LocalPostgresServerTest {
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
                 "--enable-native-access=ALL-UNNAMED",
+                "-Dregent.test.seed=" + Seeds.current(),
                 "-cp",
                 classPath,
                 story.getName(),

@@ -1,8 +1,8 @@
 package io.regent.agent.address;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,16 +10,17 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Real addresses, on hosts made of network namespaces. */
-class LinuxAddressesTest {
+class LinuxAddressesIT {
 
     private static final Path SCRIPT = Path.of("src/test/resources/io/regent/agent/address/neighbours.sh");
     private static final Path SUPERVISOR = Path.of("src/main/resources/io/regent/agent/fence/supervisor.sh");
 
     @Test
     void the_neighbours_learn_of_an_address_that_is_put_up_with_one_right_alone() throws Exception {
-        assumeThat(run(List.of("unshare", "--net", "ip", "link")).code())
-                .as("network namespaces need root, and ip of iproute2")
-                .isZero();
+        Prerequisite.require(
+                run(List.of("unshare", "--net", "ip", "link")).code() == 0,
+                "root and iproute2",
+                "apt install iproute2, and run it with sudo");
         var command = new ArrayList<>(List.of("unshare", "--net", "bash", SCRIPT.toString(), SUPERVISOR.toString()));
         command.addAll(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

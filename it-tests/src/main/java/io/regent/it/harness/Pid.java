@@ -49,7 +49,8 @@ public record Pid(long number) {
 
     /** Returns when the process no longer runs, if that is what the signal is for. */
     public void send(Signal signal) {
-        Shell.run("kill", "-" + signal, Long.toString(number));
+        // The shell's own kill, because a minimal Debian has no /bin/kill.
+        Shell.run("sh", "-c", "kill -s %s %d".formatted(signal, number));
         if (signal == Signal.STOP) {
             Standstill.await(number);
         }

@@ -44,7 +44,7 @@ public final class Demo {
         } catch (Exception | AssertionError failure) {
             if (!workspace.ended()) {
                 screen.bad(failure.toString());
-                System.err.println(workspace.lastLines());
+                screen.say(workspace.lastLines());
             }
             return false;
         }

@@ -1,6 +1,8 @@
 package io.regent.it.demo;
 
+import java.io.OutputStream;
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 
 /** Text for the person in front of the terminal; in colour where there is a terminal. */
 final class Screen {
@@ -11,8 +13,9 @@ final class Screen {
     private final boolean colour;
     private int step;
 
-    Screen(PrintStream out, boolean colour) {
-        this.out = out;
+    /** Writes UTF-8, as regentctl does. Without a locale, {@code System.out} would print a question mark for each character beyond ASCII. */
+    Screen(OutputStream out, boolean colour) {
+        this.out = new PrintStream(out, true, StandardCharsets.UTF_8);
         this.colour = colour;
     }
 

@@ -10,9 +10,10 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Who may import whom: the arrows of the design, which Maven's module graph alone cannot draw. */
 class ArchitectureTest {
@@ -218,7 +220,7 @@ class ArchitectureTest {
                         .that()
                         .resideInAPackage(module)
                         .should()
-                        .onlyDependOnClassesThat(resideInAnyPackage(allowed).or(not(resideInAPackage("io.regent..")))),
+                        .onlyDependOnClassesThat(resideInAnyPackage(existing(allowed)).or(not(resideInAPackage("io.regent..")))),
                 atLeast,
                 module);
     }
@@ -253,10 +255,14 @@ class ArchitectureTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("libraries")
     void a_client_library_is_known_to_its_adapter_only(String library, String[] adapters) {
+        assertThat(REGENT.stream().flatMap(type -> type.getDirectDependenciesFromSelf().stream()))
+                .map(Dependency::getTargetClass)
+                .as("uses of " + library)
+                .anyMatch(resideInAPackage(library));
         check(
                 noClasses()
                         .that()
-                        .resideOutsideOfPackages(adapters)
+                        .resideOutsideOfPackages(existing(adapters))
                         .should()
                         .dependOnClassesThat(resideInAPackage(library)),
                 50,
@@ -268,7 +274,7 @@ class ArchitectureTest {
         check(
                 classes()
                         .that()
-                        .resideInAnyPackage(DECISION)
+                        .resideInAnyPackage(existing(DECISION))
                         .should()
                         .onlyDependOnClassesThat(resideInAnyPackage(
                                 "io.regent..",
@@ -287,7 +293,7 @@ class ArchitectureTest {
         check(
                 noClasses()
                         .that()
-                        .resideInAnyPackage(DECISION)
+                        .resideInAnyPackage(existing(DECISION))
                         .should()
                         .dependOnClassesThat(describe(
                                 "are ports",
@@ -322,7 +328,7 @@ class ArchitectureTest {
                 noClasses()
                         .that()
                         .resideOutsideOfPackages(
-                                Stream.concat(Stream.of(CLOCKS), stores()).toArray(String[]::new))
+                                Stream.concat(Stream.of(existing(CLOCKS)), stores()).toArray(String[]::new))
                         .should()
                         .callMethod(System.class, "nanoTime")
                         .orShould()
@@ -348,7 +354,7 @@ class ArchitectureTest {
         check(
                 noClasses()
                         .that()
-                        .resideOutsideOfPackage("io.regent.transport.pem")
+                        .resideOutsideOfPackages(existing("io.regent.transport.pem"))
                         .should()
                         .dependOnClassesThat(type(CertificateFactory.class)),
                 50,
@@ -365,7 +371,7 @@ class ArchitectureTest {
         check(
                 noClasses()
                         .that()
-                        .resideOutsideOfPackages("io.regent.ctl..", "io.regent.agent")
+                        .resideOutsideOfPackages(existing("io.regent.ctl..", "io.regent.agent"))
                         .should()
                         .accessField(System.class, "out")
                         .orShould()
@@ -404,7 +410,7 @@ class ArchitectureTest {
         check(
                 noClasses()
                         .that()
-                        .resideOutsideOfPackages(EMBEDDED, "io.regent.ctl..", "io.regent.agent.setup")
+                        .resideOutsideOfPackages(existing(EMBEDDED, "io.regent.ctl..", "io.regent.agent.setup"))
                         .should()
                         .dependOnClassesThat(resideInAPackage(EMBEDDED)),
                 50,
@@ -431,12 +437,36 @@ class ArchitectureTest {
                         .isTrue());
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"io.regent.agent.decison..", "io.regent.agent.[setup|adoptoin]"})
+    void a_rule_on_a_misspelt_package_fails(String misspelt) {
+        assertThatThrownBy(() -> a_module_uses_only_what_the_design_lets_it_use(misspelt, 0, new String[] {"io.regent.."}))
+                .hasMessageContaining("packages without classes");
+    }
+
     /** A rule that looks at nothing proves nothing, so each says how many classes it must have seen. */
     private static void check(ArchRule rule, int atLeast, String seen) {
-        var classes = REGENT.that(resideInAPackage(seen));
-        assumeThat(classes).as("classes in " + seen).isNotEmpty();
-        assertThat(classes.size()).as("classes in " + seen).isGreaterThanOrEqualTo(atLeast);
+        assertThat(REGENT.that(resideInAnyPackage(existing(seen))).size())
+                .as("classes in " + seen)
+                .isGreaterThanOrEqualTo(atLeast);
         rule.check(REGENT);
+    }
+
+    /** Returns the patterns, and fails if one of them, or one of its alternatives, matches no class. */
+    private static String[] existing(String... patterns) {
+        assertThat(Stream.of(patterns).flatMap(ArchitectureTest::alternatives))
+                .as("packages without classes")
+                .filteredOn(pattern -> REGENT.that(resideInAPackage(pattern)).isEmpty())
+                .isEmpty();
+        return patterns;
+    }
+
+    /** {@code a.[b|c]} stands for {@code a.b} and {@code a.c}. */
+    private static Stream<String> alternatives(String pattern) {
+        String[] parts = pattern.split("[\\[\\]]", -1);
+        return parts.length == 1
+                ? Stream.of(pattern)
+                : Stream.of(parts[1].split("\\|", -1)).map(name -> parts[0] + name + parts[2]);
     }
 
     private static boolean isSealed(JavaClass type) {

@@ -42,7 +42,11 @@ speak_utf8() {
     [ -d /usr/lib/locale/C.utf8 ] || [ -d /usr/lib/locale/C.UTF-8 ] || return 0
     case ${LC_ALL:-${LC_CTYPE:-${LANG:-C}}} in
         C | POSIX) ;;
-        *) return 0 ;;
+        *)
+            # One locale that is named but not installed, as after ssh from another system, leaves Java without any.
+            case $(locale 2>&1 >/dev/null) in *LC_ALL*) export REGENT_LC_ALL="${LC_ALL:-}" LC_ALL=C.UTF-8 ;; esac
+            return 0
+            ;;
     esac
     if [ -n "${LC_ALL:-}" ]; then
         export REGENT_LC_ALL="$LC_ALL" LC_ALL=C.UTF-8
@@ -70,6 +74,8 @@ launch() {
     shift 4
     find_java "$program"
     speak_utf8
+    # With standard input closed, the first file that Java opens would take its place, and be read as the answers to questions.
+    { true 3<&0; } 2>/dev/null || exec </dev/null
     # A cache made by another Java is passed over without a word: the program starts all the same, only slower.
     cache=$home/lib/$program$cache_variant.aot
     [ -r "$cache" ] || cache=$home/lib/$program.aot

@@ -1,12 +1,10 @@
 package io.regent.ctl.session;
 
-import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
 import java.io.Console;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -30,6 +28,14 @@ public final class Terminal {
     private static final DateTimeFormatter LOG_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss,SSS");
     private static final DateTimeFormatter NOTICE_TIME = DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSS");
 
+    /** A program such as {@code yes} gives the same invalid answer for ever. */
+    private static final int MAX_ATTEMPTS = 10;
+
+    /** An endless input must not fill the heap. */
+    private static final int MAX_INPUT_MEGABYTES = 8;
+
+    private static final int MAX_INPUT_BYTES = MAX_INPUT_MEGABYTES * 1024 * 1024;
+
     /** Whether a person looks at the output. */
     public enum Audience {
         PERSON,
@@ -38,7 +44,7 @@ public final class Terminal {
         PATRONI_SCRIPT
     }
 
-    private final BufferedReader input;
+    private final InputStream input;
     private final PrintStream output;
     private final PrintStream errors;
     private final Supplier<Audience> audience;
@@ -56,8 +62,7 @@ public final class Terminal {
             LogLevel level) {
         this.columns = columns;
         this.level = level;
-        // a letter for each byte, because lines and all that is left are understood in different ways
-        this.input = new BufferedReader(new InputStreamReader(input, StandardCharsets.ISO_8859_1));
+        this.input = input;
         this.output = output;
         this.errors = errors;
         this.audience = audience;
@@ -151,12 +156,14 @@ public final class Terminal {
      * @throws Aborted when there is none
      */
     public String ask(String question) {
-        String answer = "";
-        while (answer.isEmpty()) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             print(question + ": ");
-            answer = answer();
+            String answer = answer();
+            if (!answer.isEmpty()) {
+                return answer;
+            }
         }
-        return answer;
+        throw new Aborted();
     }
 
     /**
@@ -165,12 +172,14 @@ public final class Terminal {
      * @throws Aborted when there is none
      */
     public int askNumber(String question) {
-        String answer = ask(question);
-        while (!answer.matches("[0-9]{1,9}")) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+            String answer = ask(question);
+            if (answer.matches("[0-9]{1,9}")) {
+                return Integer.parseInt(answer);
+            }
             say("Error: '" + answer + "' is not a valid integer.");
-            answer = ask(question);
         }
-        return Integer.parseInt(answer);
+        throw new Aborted();
     }
 
     /**
@@ -196,7 +205,7 @@ public final class Terminal {
      * @throws Aborted when there is no answer
      */
     public boolean confirm(String question) {
-        while (true) {
+        for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
             print(question + " [y/N]: ");
             switch (answer().toLowerCase(Locale.ROOT)) {
                 case "y", "yes" -> {
@@ -208,21 +217,22 @@ public final class Terminal {
                 default -> say("Error: invalid input");
             }
         }
+        throw new Aborted();
     }
 
     /**
      * All that is left of the input.
      *
-     * @throws Refusal when that is no text
+     * @throws Refusal when that is no text, or too long
      */
     public String rest() {
-        var left = new StringWriter();
         try {
-            input.transferTo(left);
+            byte[] left = input.readNBytes(MAX_INPUT_BYTES + 1);
+            requireWithinLimit(left.length);
+            return WrittenText.of(left, "Standard input");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return WrittenText.of(left.toString().getBytes(StandardCharsets.ISO_8859_1), "Standard input");
     }
 
     /** Sets what Ctrl-C prints from now on in place of "Aborted!"; the empty text resets that. */
@@ -243,13 +253,24 @@ public final class Terminal {
 
     private String answer() {
         try {
-            String line = input.readLine();
-            if (line == null) {
+            int next = input.read();
+            if (next < 0) {
                 throw new Aborted();
             }
-            return new String(line.getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8).strip();
+            var line = new ByteArrayOutputStream();
+            for (; next >= 0 && next != '\n'; next = input.read()) {
+                line.write(next);
+                requireWithinLimit(line.size());
+            }
+            return line.toString(StandardCharsets.UTF_8).strip();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    private static void requireWithinLimit(int bytes) {
+        if (bytes > MAX_INPUT_BYTES) {
+            throw new Refusal("Standard input is longer than %d MB".formatted(MAX_INPUT_MEGABYTES));
         }
     }
 

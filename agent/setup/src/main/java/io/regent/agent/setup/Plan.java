@@ -1,12 +1,9 @@
 package io.regent.agent.setup;
 
 import io.regent.postgres.error.ErrorText;
-import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InputStreamReader;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -20,6 +17,8 @@ final class Plan {
     }
 
     private record PlannedStep(String description, Work work) {}
+
+    private static final int MAX_ANSWER_LENGTH = 1024;
 
     private final HostOptions options;
     private final InputStream in;
@@ -79,11 +78,20 @@ final class Plan {
     private void confirm() throws IOException {
         out.print("Continue? [y/N] ");
         out.flush();
-        String answer = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8)).readLine();
+        String answer = readAnswer();
         out.println();
-        if (answer == null || !answer.strip().matches("(?i)y|yes")) {
+        if (!answer.strip().matches("(?i)y|yes")) {
             throw new SetupFailure("not confirmed, so nothing was changed. To skip the question, add --yes");
         }
+    }
+
+    /** Reads one line, or the beginning of an endless one. */
+    private String readAnswer() throws IOException {
+        var line = new StringBuilder();
+        for (int next = in.read(); next >= 0 && next != '\n' && line.length() < MAX_ANSWER_LENGTH; next = in.read()) {
+            line.append((char) next);
+        }
+        return line.toString();
     }
 
     private void apply() {

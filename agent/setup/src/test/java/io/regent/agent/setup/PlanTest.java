@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -23,6 +26,14 @@ class PlanTest {
     @ValueSource(strings = {"", "\n", "no\n"})
     void nothing_is_applied_without_a_yes(String answer) {
         assertThatThrownBy(plan(answer)::run).hasMessageContaining("--yes");
+        assertThat(events).isEmpty();
+    }
+
+    @Test
+    void an_endless_line_is_no_yes() throws IOException {
+        try (var zeros = Files.newInputStream(Path.of("/dev/zero"))) {
+            assertThatThrownBy(plan(zeros)::run).hasMessageContaining("--yes");
+        }
         assertThat(events).isEmpty();
     }
 
@@ -52,11 +63,11 @@ class PlanTest {
     }
 
     private Plan plan(String answer) {
-        var plan = new Plan(
-                new InitOptions(),
-                new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)),
-                new PrintStream(OutputStream.nullOutputStream()),
-                signalHandlers::add);
+        return plan(new ByteArrayInputStream(answer.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private Plan plan(InputStream in) {
+        var plan = new Plan(new InitOptions(), in, new PrintStream(OutputStream.nullOutputStream()), signalHandlers::add);
         for (String step : List.of("a", "b")) {
             plan.add(step, undo -> {
                 undo.add("delete " + step, () -> events.add("undo " + step));

@@ -3,10 +3,10 @@ package io.regent.it.interop;
 import static io.regent.it.harness.Product.PATRONI;
 import static io.regent.it.harness.Product.REGENT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.Spec;
 import io.regent.ctl.InProcessRegentctl;
+import io.regent.it.Needs;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
@@ -51,7 +51,7 @@ class MigrationIT {
     @Test
     @Spec("HA-219")
     void members_change_from_patroni_to_regent_and_back_while_their_servers_go_on() throws Exception {
-        assumeThat(PATRONI.installed()).as("the package patroni").isTrue();
+        Needs.patroni();
         var processCluster = clusters.of(List.of(PATRONI, PATRONI));
         processCluster.configure("{\"postgresql\":{\"parameters\":{\"work_mem\":\"7MB\"}}}");
         for (Node node : processCluster.nodes()) {

@@ -3,11 +3,11 @@ package io.regent.it.interop;
 import static io.regent.it.harness.Product.PATRONI;
 import static io.regent.it.harness.Product.REGENT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.ctl.InProcessRegentctl;
+import io.regent.it.Needs;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
@@ -41,7 +41,7 @@ class MixedClusterIT {
 
     @BeforeAll
     static void needsPatroni() {
-        assumeThat(PATRONI.installed()).as("the package patroni").isTrue();
+        Needs.patroni();
     }
 
     /** Debian's release still writes {@code master}. */
@@ -56,7 +56,7 @@ class MixedClusterIT {
     @EnumSource
     @FullRun.Only
     void patroni_and_regent_do_so_on_every_other_dcs(SharedStore store) throws Exception {
-        assumeThat(store.isInstalled()).as("%s and its Python module", store).isTrue();
+        store.requireInstalled();
         try (var server = store.start()) {
             switchOverAndFailOver(clusters.of(MEMBERS, server.section()));
         }

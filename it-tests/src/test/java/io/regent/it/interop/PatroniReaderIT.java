@@ -1,11 +1,11 @@
 package io.regent.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.Spec;
 import io.regent.dcs.BooleanText;
 import io.regent.it.interop.PatroniReader.Reading;
+import io.regent.postgres.Prerequisite;
 import io.regent.settings.InvalidSettings;
 import io.regent.settings.RawConfiguration;
 import io.regent.settings.values.Quantity;
@@ -87,9 +87,7 @@ class PatroniReaderIT {
     @Spec({"CFG-128", "CFG-131", "CFG-197", "CFG-198"})
     @Test
     void what_people_write_is_understood_as_patroni_understands_it() throws IOException {
-        assumeThat(PatroniReader.isInstalled())
-                .as("Python with the package patroni")
-                .isTrue();
+        Prerequisite.require(PatroniReader.isInstalled(), "Patroni's Python modules", "apt install patroni");
         List<Given> all = new ArrayList<>();
         files(all);
         variables(all);

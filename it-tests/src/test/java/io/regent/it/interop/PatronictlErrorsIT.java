@@ -1,16 +1,16 @@
 package io.regent.it.interop;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
-
 import com.sun.net.httpserver.HttpServer;
 import io.regent.FullRun;
 import io.regent.Spec;
+import io.regent.it.Needs;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -94,11 +94,12 @@ class PatronictlErrorsIT {
     @Timeout(value = 45, unit = TimeUnit.MINUTES)
     @FullRun.Only
     void every_error_begins_with_the_line_of_patronictl() throws IOException {
-        assumeThat(Product.PATRONI.installed()).as("the package patroni").isTrue();
+        Needs.patroni();
         var cluster = clusters.prepared(1);
-        assumeThat(cluster.ctl(Product.PATRONI, "--help").orFail())
-                .as("patronictl 4.1")
-                .contains("demote-cluster");
+        Prerequisite.require(
+                cluster.ctl(Product.PATRONI, "--help").orFail().contains("demote-cluster"),
+                "patronictl 4.1",
+                "run .ci/patroni");
         HttpServer refusing = refusingMember();
         try {
             record(new KeysInEtcd(cluster.etcd()), refusing.getAddress().getPort());

@@ -1,11 +1,11 @@
 package io.regent.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
 import io.regent.Spec;
 import io.regent.ctl.InProcessRegentctl;
+import io.regent.it.Needs;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
@@ -100,7 +100,7 @@ class PatronictlIT {
 
     @BeforeEach
     void importPatronictl() {
-        assumeThat(Product.PATRONI.installed()).as("the package patroni").isTrue();
+        Needs.patroni();
         patronictl = clusters.workspace().closing(new ForkingPatronictl());
     }
 

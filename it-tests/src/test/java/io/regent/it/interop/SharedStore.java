@@ -4,6 +4,7 @@ import io.regent.dcs.adapter.etcd.EtcdServer;
 import io.regent.dcs.consul.ConsulAgent;
 import io.regent.dcs.zookeeper.ZooKeeperProcess;
 import io.regent.it.harness.Shell;
+import io.regent.postgres.Prerequisite;
 
 /** The DCSs besides etcd v3 that members of both products can share. */
 enum SharedStore {
@@ -16,8 +17,9 @@ enum SharedStore {
     },
     CONSUL("consul") {
         @Override
-        boolean isInstalled() {
-            return super.isInstalled() && ConsulAgent.isInstalled();
+        void requireInstalled() {
+            super.requireInstalled();
+            Prerequisite.require(ConsulAgent.isInstalled(), "Consul", "run .ci/stores");
         }
 
         @Override
@@ -54,9 +56,12 @@ enum SharedStore {
         }
     }
 
-    /** Whether this machine has what both products need for it. */
-    boolean isInstalled() {
-        return Shell.run("/usr/bin/python3", "-c", "import " + pythonModule).code() == 0;
+    /** Fails unless this machine has what both products need for it. */
+    void requireInstalled() {
+        Prerequisite.require(
+                Shell.run("/usr/bin/python3", "-c", "import " + pythonModule).code() == 0,
+                "the Python module " + pythonModule,
+                "apt install python3-" + pythonModule);
     }
 
     abstract Server start();

@@ -3,10 +3,10 @@ package io.regent.it.interop;
 import static io.regent.it.harness.Product.PATRONI;
 import static io.regent.it.harness.Product.REGENT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
 import io.regent.Spec;
+import io.regent.it.Needs;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
@@ -34,7 +34,7 @@ class ShortLeaseIT {
     @Spec("CFG-004")
     @FullRun.Only
     void the_lease_is_short_once_patroni_has_left_and_ordinary_while_an_agent_is_replaced() throws IOException {
-        assumeThat(PATRONI.installed()).as("the package patroni").isTrue();
+        Needs.patroni();
         var cluster = clusters.of(List.of(REGENT, PATRONI));
         Node first = cluster.node("pg-1");
         Node second = cluster.node("pg-2");

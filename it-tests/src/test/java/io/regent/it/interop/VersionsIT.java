@@ -1,10 +1,10 @@
 package io.regent.it.interop;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
 import io.regent.Spec;
+import io.regent.it.Needs;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
@@ -13,6 +13,7 @@ import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.postgres.PostgresVersions;
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,8 +48,7 @@ class VersionsIT {
     @ValueSource(ints = {13, 17, 18, 19})
     @FullRun.Only
     void a_cluster_is_made_switched_over_failed_over_and_rewound(int version) throws Exception {
-        assumeTrue(PostgresVersions.present().containsKey(version), "PostgreSQL " + version + " cannot be had here");
-        ProcessCluster processCluster = clusters.of(2, PostgresVersions.server(version));
+        ProcessCluster processCluster = clusters.of(2, Needs.postgres(version));
         Node first = processCluster.awaitLeader();
         Node second = processCluster.replicas().getFirst();
         assertRuns(first, version);
@@ -75,7 +75,7 @@ class VersionsIT {
     @Spec("HA-218")
     void a_cluster_is_upgraded_and_keeps_its_data_and_its_settings() throws Exception {
         var versions = PostgresVersions.present();
-        assumeTrue(versions.size() > 1, "there is only one version of PostgreSQL here");
+        Prerequisite.require(versions.size() > 1, "two major versions of PostgreSQL", "run .ci/postgres-versions");
         Path older = versions.firstEntry().getValue();
         Path newer = versions.lastEntry().getValue();
         ProcessCluster processCluster = clusters.of(2, older);

@@ -2,9 +2,9 @@ package io.regent.it.replication;
 
 import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
+import io.regent.it.Needs;
 import io.regent.it.harness.Child;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -184,8 +184,7 @@ class LogicalFailoverIT {
     }
 
     private ProcessCluster cluster(int version) throws IOException, SQLException {
-        assumeTrue(PostgresVersions.present().containsKey(version), "see .ci/postgres-versions");
-        return cluster(PostgresVersions.server(version));
+        return cluster(Needs.postgres(version));
     }
 
     private ProcessCluster cluster(Path programs) throws IOException, SQLException {

@@ -2,15 +2,14 @@ package io.regent.it.replication;
 
 import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
+import io.regent.it.Needs;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
-import io.regent.postgres.PostgresVersions;
 import io.regent.postgres.SlotName;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,8 +24,7 @@ class NewerServerSettingsIT {
     @ValueSource(ints = {17, 19})
     @FullRun.Only
     void they_follow_the_roles_through_a_switchover(int version) throws Exception {
-        assumeTrue(PostgresVersions.present().containsKey(version), "see .ci/postgres-versions");
-        var cluster = clusters.of(2, PostgresVersions.server(version));
+        var cluster = clusters.of(2, Needs.postgres(version));
         Node first = cluster.awaitLeader();
         Node second = cluster.replicas().getFirst();
         cluster.configure("""

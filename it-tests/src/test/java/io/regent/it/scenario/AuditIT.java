@@ -2,9 +2,9 @@ package io.regent.it.scenario;
 
 import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
+import io.regent.it.Needs;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
@@ -58,7 +58,7 @@ class AuditIT {
     @Test
     @FullRun.Only
     void an_operator_switches_over_to_patroni_and_back_while_reading_is_closed() throws Exception {
-        assumeThat(Product.PATRONI.installed()).as("the package patroni").isTrue();
+        Needs.patroni();
         var cluster = clusters.of(List.of(Product.REGENT, Product.PATRONI));
         Node regent = cluster.nodes().getFirst();
         Node patroni = cluster.nodes().getLast();

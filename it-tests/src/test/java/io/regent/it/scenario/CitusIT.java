@@ -2,10 +2,10 @@ package io.regent.it.scenario;
 
 import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.Spec;
 import io.regent.ctl.InProcessRegentctl;
+import io.regent.it.Needs;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
@@ -16,7 +16,6 @@ import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.rollout.RolledCluster;
-import io.regent.postgres.PostgresVersions;
 import io.regent.postgres.citus.StandInCitus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -47,8 +46,7 @@ class CitusIT {
     @Test
     @Spec({"API-128", "CFG-059", "HA-194", "HA-195", "HA-196", "HA-197", "HA-198", "HA-199"})
     void who_writes_through_the_coordinator_does_not_notice_a_workers_switchover() throws Exception {
-        assumeTrue(PostgresVersions.present().containsKey(StandInCitus.VERSION), "there is no PostgreSQL 18 here");
-        Path programs = PostgresVersions.server(StandInCitus.VERSION);
+        Path programs = Needs.postgres(StandInCitus.VERSION);
         SettingsOfCluster settings = SettingsOfCluster.LONG_LEASE.with(programs);
         Map<String, String> parameters =
                 StandInCitus.install(clusters.workspace().path("citus"), programs);

@@ -1,7 +1,6 @@
 package io.regent.it.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.command.CreateContainerCmd;
@@ -18,6 +17,7 @@ import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Rest;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -118,7 +118,7 @@ class ContainerIT {
 
     @Test
     void a_major_upgrade_outlasts_the_containers_and_the_old_binaries() throws IOException {
-        assumeThat(NEW_VERSION).as("see .ci/postgres-versions").exists();
+        Prerequisite.require(Files.exists(NEW_VERSION), "PostgreSQL 18 in " + NEW_VERSION, "run .ci/postgres-versions");
         var network = clusters.workspace().closing(Network.newNetwork());
         var members = startWithNewVersion(network, List.of());
         var primary = awaitPrimary(members);

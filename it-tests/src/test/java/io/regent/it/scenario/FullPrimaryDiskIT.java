@@ -3,7 +3,6 @@ package io.regent.it.scenario;
 import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Account;
@@ -15,6 +14,7 @@ import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -93,11 +93,12 @@ class FullPrimaryDiskIT {
 
     private Path smallVolumeFor(Node node) throws IOException {
         Path volume = Files.createDirectory(clusters.workspace().path("volume"));
-        assumeTrue(
+        Prerequisite.require(
                 Shell.run("mount", "-t", "tmpfs", "-o", "size=200m", "tmpfs", volume.toString())
                                 .code()
                         == 0,
-                "a volume of its own needs root");
+                "the right to mount a tmpfs",
+                "run it as root");
         clusters.workspace().closing(() -> Shell.run("umount", "-l", volume.toString()));
         Account.own(volume);
         Files.writeString(

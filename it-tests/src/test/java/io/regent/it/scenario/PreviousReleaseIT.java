@@ -2,7 +2,6 @@ package io.regent.it.scenario;
 
 import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
 import io.regent.ToolCache;
@@ -15,7 +14,9 @@ import io.regent.it.harness.Shell;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
 import io.regent.it.rollout.AgentUpdate;
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -86,7 +87,8 @@ class PreviousReleaseIT {
     }
 
     private ProcessCluster oldCluster() {
-        assumeThat(OLD_AGENT).as("the last release, see .ci/previous-release").isExecutable();
+        Prerequisite.require(
+                Files.isExecutable(OLD_AGENT), "the last release", "run .ci/previous-release in a full clone");
         return clusters.withAgents(3, OLD_AGENT);
     }
 

@@ -1,7 +1,6 @@
 package io.regent.it.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
 import io.regent.Spec;
@@ -11,6 +10,7 @@ import io.regent.it.harness.Distribution;
 import io.regent.it.harness.PostgresBinaries;
 import io.regent.it.harness.SystemdHost;
 import io.regent.it.harness.WaitFor;
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,7 +142,7 @@ class SystemdIT {
         var units = Stream.of(Path.of("/", folder), ToolCache.folder("patroni").resolve(folder))
                 .filter(Files::exists)
                 .toList();
-        assumeThat(units).as("units of Patroni on this machine").isNotEmpty();
+        Prerequisite.require(!units.isEmpty(), "patroni.service", "apt install patroni, then run .ci/patroni");
         host.write("/etc/patroni/config.yml", member("", "/srv/regent/raft", "true"));
 
         for (var unit : units) {

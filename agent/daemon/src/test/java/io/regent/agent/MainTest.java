@@ -130,7 +130,14 @@ class MainTest {
         assertThat(run(written(yaml().replaceFirst(Pattern.quote(before), Matcher.quoteReplacement(after)))))
                 .isEqualTo(1);
 
-        assertThat(errors()).startsWith("regent: ").contains(named);
+        assertThat(errors()).startsWith("regent: ").contains(named).doesNotContain("\tat ");
+    }
+
+    @Test
+    void an_empty_file_is_named() throws IOException {
+        assertThat(run(written(""))).isEqualTo(1);
+
+        assertThat(errors()).startsWith("regent: ").contains("regent.yml");
     }
 
     @Test

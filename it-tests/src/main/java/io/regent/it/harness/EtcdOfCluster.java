@@ -1,7 +1,6 @@
 package io.regent.it.harness;
 
 import io.regent.FreePorts;
-import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 
@@ -42,22 +41,6 @@ public final class EtcdOfCluster implements AutoCloseable {
     public void resume() {
         process.send(Pid.Signal.CONT);
         awaitHealthy();
-    }
-
-    /** From now on it has no space left, and takes no writes. */
-    public void fill() throws IOException {
-        var answer = Rest.post(
-                "http://%s/v3/maintenance/alarm".formatted(endpoint()),
-                "{\"action\":\"ACTIVATE\",\"alarm\":\"NOSPACE\"}");
-        if (answer.status() != 200) {
-            throw new IOException("etcd takes no alarm: " + answer.body());
-        }
-    }
-
-    /** Undoes {@link #fill}. */
-    public void empty() {
-        Shell.run("env", "ETCDCTL_API=3", "etcdctl", "--endpoints", endpoint(), "alarm", "disarm")
-                .orFail();
     }
 
     public void kill() {

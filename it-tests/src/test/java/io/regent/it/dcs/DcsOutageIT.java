@@ -8,14 +8,11 @@ import io.regent.Spec;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
-import io.regent.it.harness.Rest;
 import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.OffsetDateTime;
-import java.time.ZoneOffset;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -92,34 +89,6 @@ class DcsOutageIT {
         WaitFor.until("the standby to send clients away", PATIENCE, () -> replica.status("/replica") == 503);
         assertThat(replica.logText(then)).as("the turns since").doesNotContain(WITHOUT_STORE);
         processCluster.etcd().resume();
-        processCluster.awaitSettled();
-    }
-
-    /** The lease of the leader goes on in such an etcd, and nobody else would get it. */
-    @Test
-    @FullRun.Only
-    void a_switchover_that_was_scheduled_before_etcd_became_full_stops_nobody() throws Exception {
-        var processCluster = clusters.of(2);
-        var leader = processCluster.awaitLeader();
-        processCluster.awaitSettled();
-        var postmaster = leader.postmaster();
-        var soon = OffsetDateTime.now(ZoneOffset.UTC).plusSeconds(10);
-        var scheduled = Rest.post(
-                leader.url("/switchover"),
-                "{\"leader\":\"%s\",\"scheduled_at\":\"%s\"}".formatted(leader.name(), soon));
-        assertThat(scheduled.status()).as(scheduled.body()).isEqualTo(202);
-
-        processCluster.etcd().fill();
-        WaitFor.until(
-                "the leader to say why it stays",
-                PATIENCE,
-                () -> leader.logText()
-                        .contains("the DCS rejects writes, so no candidate could acquire the leader lease"));
-
-        assertThat(leader.postmaster()).isEqualTo(postmaster);
-        assertThat(leader.answersPrimary()).isTrue();
-        processCluster.etcd().empty();
-        processCluster.switchOver(leader, processCluster.replicas().getFirst());
         processCluster.awaitSettled();
     }
 

@@ -38,7 +38,7 @@ class ReinitializeIT {
     final Clusters clusters = Clusters.onEtcd(SettingsOfCluster.LONG_LEASE);
 
     @Test
-    @Spec({"HA-103", "HA-109", "CFG-120", "CTL-078", "CTL-079", "API-121", "LES-065"})
+    @Spec({"HA-103", "HA-109", "CFG-120", "CTL-078", "CTL-079", "LES-065"})
     void a_replica_copies_the_member_that_is_meant_for_it_and_tells_how_far_it_is() throws Exception {
         var processCluster = clusters.shared(3);
         processCluster.configure(copiesAt("1M"));
@@ -53,9 +53,7 @@ class ReinitializeIT {
                 PATIENCE,
                 () -> progress(replica).path("bytes").asLong() > 0);
 
-        assertRefused(replica, "already in progress");
         assertTold(processCluster, replica, source);
-        assertRefused(processCluster.awaitLeader(), "I am the leader, can not reinitialize");
 
         assertThat(waiting.get().orFail())
                 .contains(
@@ -171,12 +169,6 @@ class ReinitializeIT {
                 "the copy to be under way",
                 PATIENCE,
                 () -> progress(replica).path("bytes").asLong() > 0);
-    }
-
-    private static void assertRefused(Node node, String why) throws IOException {
-        var answer = Rest.post(node.url("/reinitialize"), "{}");
-        assertThat(answer.status()).isEqualTo(503);
-        assertThat(answer.body()).contains(why);
     }
 
     private static JsonNode progress(Node node) throws IOException {

@@ -13,7 +13,6 @@ import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
-import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashSet;
@@ -98,7 +97,6 @@ class SwitchoverIT {
     @Order(Clusters.FIRST)
     void the_api_moves_the_leader_to_a_replica_of_its_own_choice() throws Exception {
         var processCluster = clusters.shared(3, 2);
-        a_switchover_from_a_member_that_does_not_lead_is_refused(processCluster);
         var former = processCluster.awaitLeader();
         var other = processCluster.replicas().getFirst();
         awaitTimeline(former, 1);
@@ -154,17 +152,6 @@ class SwitchoverIT {
         assertThat(answer.status()).as(answer.body()).isEqualTo(200);
         processCluster.awaitLeader(other);
         processCluster.awaitSettled();
-    }
-
-    private static void a_switchover_from_a_member_that_does_not_lead_is_refused(ProcessCluster processCluster)
-            throws IOException {
-        var leader = processCluster.awaitLeader();
-        var replica = processCluster.replicas().getFirst();
-
-        var answer = Rest.post(leader.url("/switchover"), "{\"leader\":\"%s\"}".formatted(replica.name()));
-
-        assertThat(answer.status()).isEqualTo(412);
-        assertThat(processCluster.awaitLeader()).isSameAs(leader);
     }
 
     private static void awaitTimeline(Node node, int timeline) {

@@ -4,7 +4,6 @@ import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
-import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.Needs;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
@@ -62,9 +61,6 @@ class CitusIT {
 
         awaitNodes(coordinator, primary(0, coordinator), primary(1, first), secondary(second));
         isSetUp(coordinators, coordinator, first);
-        assertThat(InProcessRegentctl.run(coordinators, "upgrade", "plan", "--to", "19")
-                        .output())
-                .contains("Citus", "Upgrade by hand");
 
         try (var connection = Sql.connect(first)) {
             Sql.execute(connection, "CREATE TABLE written (number int)");

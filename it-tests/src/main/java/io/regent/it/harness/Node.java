@@ -32,11 +32,11 @@ public final class Node implements AutoCloseable {
     private final String name;
     private final String api;
     private final int restPort;
+    private final int postgresPort;
     private final Path configuration;
     private final Path dataDirectory;
     private Product product;
     private String store = "";
-    private int postgresPort;
     private @Nullable Child agent;
 
     Node(Workspace workspace, Product product, String scope, String name, String store, SettingsOfCluster settings) {
@@ -77,11 +77,6 @@ public final class Node implements AutoCloseable {
 
     public int postgresPort() {
         return postgresPort;
-    }
-
-    /** Its server listens on another port since its last start. */
-    public void movedTo(int port) {
-        postgresPort = port;
     }
 
     public int restPort() {

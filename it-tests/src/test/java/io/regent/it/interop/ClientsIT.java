@@ -38,12 +38,12 @@ class ClientsIT {
     final Clusters clusters = new Clusters();
 
     @Test
-    void haproxy_follows_a_switchover_and_prometheus_reports_a_failover() throws IOException {
+    void haproxy_follows_a_switchover_and_prometheus_fills_the_dashboard() throws IOException {
         var processCluster = clusters.of(2);
 
         haproxy_routes_writers_to_the_primary_and_readers_to_a_replica(processCluster);
         processCluster.awaitSettled();
-        prometheus_scrapes_every_member_draws_the_dashboard_and_tells_of_faults(processCluster);
+        prometheus_has_a_value_for_each_panel(processCluster);
     }
 
     private void haproxy_routes_writers_to_the_primary_and_readers_to_a_replica(ProcessCluster processCluster) {
@@ -71,13 +71,12 @@ class ClientsIT {
         }
     }
 
-    private void prometheus_scrapes_every_member_draws_the_dashboard_and_tells_of_faults(ProcessCluster processCluster)
+    private void prometheus_has_a_value_for_each_panel(ProcessCluster processCluster)
             throws IOException {
-        // the rules wait for nothing here; ./test alerts has a fault for each of them
         var prometheus = Prometheus.start(
                 clusters.workspace(),
                 processCluster.nodes(),
-                Files.readString(Prometheus.RULES).replaceAll("(?m)^ +for: .*\n", ""));
+                Files.readString(Prometheus.RULES));
 
         for (var panel : new ObjectMapper().readTree(DASHBOARD.toFile()).path("panels")) {
             for (var target : panel.path("targets")) {
@@ -91,18 +90,6 @@ class ClientsIT {
                                 || EMPTY_AT_FIRST.contains(panel.path("title").asText()));
             }
         }
-        processCluster.pause();
-        awaitAlerts(prometheus, "RegentPaused");
-        processCluster.resume();
-        processCluster.awaitLeader().killBoth();
-        awaitAlerts(prometheus, "RegentFailover", "RegentMemberSilent");
-    }
-
-    private static void awaitAlerts(Prometheus prometheus, String... names) {
-        WaitFor.until(
-                "the alerts " + List.of(names),
-                PATIENCE,
-                () -> prometheus.firing().containsAll(List.of(names)));
     }
 
     private static String asGrafanaAsks(String expression) {

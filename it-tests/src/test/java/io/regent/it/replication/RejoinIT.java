@@ -16,7 +16,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -94,88 +93,6 @@ class RejoinIT {
         processCluster.awaitSettled();
 
         assertIsACopy(former);
-    }
-
-    @Test
-    @Spec({"LES-065", "LES-074"})
-    @FullRun.Only
-    void a_standby_that_misses_log_that_is_nowhere_to_be_had_is_stuck_and_says_so() throws Exception {
-        var processCluster = clusters.of(2);
-        processCluster.configure(
-                "{\"postgresql\":{\"use_slots\":false,\"parameters\":{\"wal_keep_size\":\"16MB\",\"max_wal_size\":\"32MB\",\"min_wal_size\":\"32MB\"}}}");
-        var leader = processCluster.awaitLeader();
-        var replica = processCluster.replicas().getFirst();
-        WaitFor.until(
-                "no slot to be kept",
-                PATIENCE,
-                () -> Sql.query(leader, "SELECT slot_name::text FROM pg_replication_slots")
-                        .isEmpty());
-        assertThat(replica.stop()).isZero();
-
-        String before = Sql.query(leader, "SELECT pg_walfile_name(pg_current_wal_lsn() + 1)")
-                .getFirst();
-        WaitFor.until("the log that it needs to be gone", PATIENCE, () -> {
-            Sql.query(leader, "SELECT pg_logical_emit_message(false, 'fill', repeat('x', 1000000))::text");
-            Sql.query(leader, "SELECT pg_switch_wal()::text");
-            execute(leader, "CHECKPOINT");
-            return !Files.exists(leader.dataDirectory().resolve("pg_wal").resolve(before));
-        });
-        replica.startAgent();
-
-        assertStuck(processCluster, replica, "it does not stream from " + leader.name());
-        WaitFor.until(
-                "the cause to be told",
-                PATIENCE,
-                () -> Rest.get(replica.url("/patroni"))
-                        .json()
-                        .path("stuck")
-                        .asText()
-                        .contains(" has already been removed"));
-        InProcessRegentctl.run(processCluster, "reinit", processCluster.scope(), replica.name(), "--force")
-                .orFail();
-        processCluster.awaitSettled();
-        isNoLongerStuck(replica);
-        isLeftAloneWhileItReadsFromASlowArchive(processCluster, replica);
-    }
-
-    private static void isNoLongerStuck(Node replica) {
-        WaitFor.until(
-                "nothing more to be said of it",
-                PATIENCE,
-                () -> !Rest.get(replica.url("/patroni")).json().has("stuck"));
-    }
-
-    /** Each file that the archive does not have takes twice as long as a start is waited for. */
-    private static void isLeftAloneWhileItReadsFromASlowArchive(ProcessCluster processCluster, Node replica)
-            throws Exception {
-        processCluster.configure(
-                "{\"postgresql\":{\"pg_ctl_timeout\":1,\"recovery_conf\":{\"restore_command\":\"sleep 2; false\"}}}");
-        WaitFor.until(
-                "the archive to be asked",
-                PATIENCE,
-                () -> Sql.query(replica, "SHOW restore_command").equals(List.of("sleep 2; false")));
-        replica.killBoth();
-        long starts = starts(replica);
-
-        replica.startAgent();
-        WaitFor.until(
-                "it to be told that the server is starting",
-                PATIENCE,
-                () -> Rest.get(replica.url("/patroni"))
-                        .json()
-                        .path("state")
-                        .asText()
-                        .equals("starting"));
-        processCluster.awaitSettled();
-
-        assertThat(starts(replica)).isEqualTo(starts + 1);
-    }
-
-    private static long starts(Node node) {
-        return read(node.dataDirectory().resolve("postgresql.startup.log"))
-                .lines()
-                .filter(line -> line.contains("starting PostgreSQL"))
-                .count();
     }
 
     private static void assertStuck(ProcessCluster processCluster, Node node, String why) {

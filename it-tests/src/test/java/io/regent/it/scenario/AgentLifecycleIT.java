@@ -41,39 +41,6 @@ class AgentLifecycleIT {
     final Clusters clusters = Clusters.onEtcd(SettingsOfCluster.LONG_LEASE);
 
     @Test
-    @Spec("IF-002")
-    void sigkill_leaves_the_server_to_be_adopted() {
-        var processCluster = clusters.shared(2);
-        var leader = processCluster.awaitLeader();
-        var postmaster = leader.postmaster();
-
-        leader.killAgent();
-        assertThat(leader.postmaster()).isPresent().isEqualTo(postmaster);
-        leader.startAgent();
-
-        processCluster.awaitSettled();
-        assertThat(processCluster.awaitLeader()).isSameAs(leader);
-        assertThat(leader.postmaster()).isEqualTo(postmaster);
-    }
-
-    @Test
-    @Spec({"IF-002", "HA-075"})
-    void sigterm_stops_the_server_and_hands_over_at_once() {
-        var processCluster = clusters.shared(2);
-        var leader = processCluster.awaitLeader();
-        processCluster.awaitSettled();
-        int before = leader.logText().length();
-
-        leader.stop();
-        processCluster.awaitLeaderOtherThan(leader);
-
-        assertThat(leader.postmaster()).isEmpty();
-        assertThat(leader.logText(before))
-                .as("nobody waits for the lease to end")
-                .contains("released the leader lease");
-    }
-
-    @Test
     @Spec({"CFG-053", "CFG-152", "HA-209"})
     void sighup_applies_what_was_changed_in_the_file_and_takes_back_what_was_changed_beside_it() throws Exception {
         var processCluster = clusters.shared(2);

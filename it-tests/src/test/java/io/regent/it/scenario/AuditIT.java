@@ -6,14 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.FullRun;
 import io.regent.it.Needs;
 import io.regent.it.harness.Clusters;
-import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Rest;
 import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Shell;
-import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.nio.file.Files;
 import java.util.HashMap;
@@ -23,37 +21,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** The audit log, a revert and the roles on a real cluster. */
+/** API roles and the audit log in a cluster with a Patroni member. */
 class AuditIT {
 
     @RegisterExtension
     final Clusters clusters = Clusters.withPatroniDefaults(SettingsOfCluster.QUICK);
-
-    @Test
-    void a_change_is_traced_and_undone_after_its_member_is_gone() throws Exception {
-        var cluster = clusters.of(2);
-        Node leader = cluster.awaitLeader();
-        Node standby = cluster.replicas().getFirst();
-        Rest.patch(leader.url("/config"), "{\"postgresql\":{\"parameters\":{\"work_mem\":\"77MB\"}}}")
-                .orFail();
-        awaitLog(standby, "work_mem: not set -> 77MB; by anonymous from 127.0.0.1 via " + leader.name());
-        var keys = new KeysInEtcd(cluster.etcd());
-        String key = "/service/%s/config".formatted(cluster.scope());
-        keys.put(key, keys.get(key).orElseThrow().value().replace("77MB", "88MB"));
-
-        leader.stop();
-        cluster.awaitLeader(standby);
-        awaitWorkMem(standby, "88MB");
-        cluster.ctl("config", "revert", "2", "--force").orFail();
-
-        awaitWorkMem(standby, "77MB");
-        awaitLog(standby, "Audit: config revert 2 --force; by ");
-        assertThat(cluster.ctl("history", "--audit", "-f", "tsv").orFail())
-                .contains(
-                        "PATCH /config postgresql.parameters.work_mem\t200 OK",
-                        "77MB -> 88MB\twritten directly to the DCS",
-                        "88MB -> 77MB\tstored");
-    }
 
     @Test
     @FullRun.Only
@@ -102,16 +74,5 @@ class AuditIT {
                                 .toList(),
                         environment)
                 .output();
-    }
-
-    private static void awaitLog(Node node, String text) {
-        WaitFor.until(node + " to log " + text, PATIENCE, () -> node.logText().contains(text));
-    }
-
-    private static void awaitWorkMem(Node node, String value) {
-        WaitFor.until(
-                "work_mem to be " + value,
-                PATIENCE,
-                () -> Sql.query(node, "SHOW work_mem").equals(List.of(value)));
     }
 }

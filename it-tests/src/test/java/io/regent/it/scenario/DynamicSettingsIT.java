@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.Spec;
-import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
@@ -61,11 +60,8 @@ class DynamicSettingsIT {
                 PATIENCE,
                 () -> lease(processCluster).contains("TTL(40s)"));
         processCluster.awaitSettled();
-
-        processCluster.configure("{\"pause\":true}");
-        awaitMaintenance(processCluster, true);
-        processCluster.configure("{\"pause\":null}");
-        awaitMaintenance(processCluster, false);
+        processCluster.pause();
+        processCluster.resume();
         assertThat(postmasters(processCluster)).isEqualTo(servers);
         onlyTheLeaderPutsTheDocumentBack(processCluster, replica);
     }
@@ -123,16 +119,6 @@ class DynamicSettingsIT {
                 "%s to answer %s to %s".formatted(node.name(), answer, question),
                 PATIENCE,
                 () -> Sql.query(node, question).equals(answer));
-    }
-
-    private static void awaitMaintenance(ProcessCluster processCluster, boolean wanted) {
-        WaitFor.until(
-                "maintenance mode to be " + wanted,
-                PATIENCE,
-                () -> InProcessRegentctl.run(processCluster, "list", processCluster.scope())
-                                .orFail()
-                                .contains("Maintenance mode: on")
-                        == wanted);
     }
 
     private static String stored(ProcessCluster processCluster) {

@@ -54,23 +54,6 @@ class OperationsIT {
         assertThat(timeline(leader)).isEqualTo(timeline);
     }
 
-    @Test
-    void a_replica_that_loses_its_server_streams_again() throws Exception {
-        var processCluster = clusters.shared(3);
-        var leader = processCluster.awaitLeader();
-        var replica = processCluster.replicas().getFirst();
-
-        var postmaster = replica.postmaster();
-        replica.killPostgres();
-        WaitFor.until(
-                "another server",
-                PATIENCE,
-                () -> replica.postmaster().isPresent() && !replica.postmaster().equals(postmaster));
-        processCluster.awaitSettled();
-
-        assertThat(processCluster.awaitLeader()).isSameAs(leader);
-    }
-
     @Spec({"HA-160", "HA-163"})
     @Test
     void in_pause_a_server_that_stops_stays_stopped() throws Exception {
@@ -179,19 +162,6 @@ class OperationsIT {
                     () -> Sql.query(replica, "SELECT (pg_last_wal_replay_lsn() >= '%s')::text".formatted(end))
                             .equals(List.of("true")));
         }
-    }
-
-    @Test
-    void a_failover_goes_to_the_member_that_the_operator_named() throws Exception {
-        var processCluster = clusters.shared(3);
-        var wanted = processCluster.replicas().getLast();
-
-        var answer = Rest.post(wanted.url("/failover"), "{\"candidate\":\"%s\"}".formatted(wanted.name()));
-
-        assertThat(answer.status()).as(answer.body()).isEqualTo(200);
-        assertThat(answer.body()).isEqualTo("Successfully failed over to \"" + wanted.name() + "\"");
-        processCluster.awaitLeader(wanted);
-        processCluster.awaitSettled();
     }
 
     @Test

@@ -113,15 +113,16 @@ class AgentLifecycleIT {
         processCluster.configure("{\"postgresql\":{\"parameters\":{\"log_statement\":\"all\"}}}");
         var leader = processCluster.awaitLeader();
         var replica = processCluster.replicas().getFirst();
+        usePasswordFile(replica);
+
         try (var writer = Writer.start(processCluster.nodes());
                 var connection = Sql.connect(leader)) {
             Sql.execute(connection, "SET log_statement = none");
             Sql.execute(connection, "ALTER ROLE replicator PASSWORD 'another-secret'");
-            for (var node : processCluster.nodes()) {
-                change(node, "password: replication-secret", "password: another-secret");
-            }
-            InProcessRegentctl.run(processCluster, "reload", processCluster.scope(), "--force")
+            change(leader, "password: replication-secret", "password: another-secret");
+            InProcessRegentctl.run(processCluster, "reload", processCluster.scope(), leader.name(), "--force")
                     .orFail();
+            exchangePasswordFile(replica);
             WaitFor.until(
                     "the password file to have it",
                     PATIENCE,
@@ -144,49 +145,26 @@ class AgentLifecycleIT {
         assertThat(SecretScan.told(processCluster)).isEmpty();
     }
 
-    /** As Kubernetes and its like exchange a secret: the link to a folder leads to another one, and nobody sends a signal. */
-    @Test
-    @FullRun.Only
-    void a_password_in_a_file_of_its_own_is_taken_over_when_the_file_is_exchanged() throws Exception {
-        var processCluster = clusters.of(2);
-        var leader = processCluster.awaitLeader();
-        var replica = processCluster.replicas().getFirst();
-        for (var node : processCluster.nodes()) {
-            var secrets = secrets(node);
-            for (var secret : List.of("replication-secret", "another-secret")) {
-                Files.createDirectories(secrets.resolve(secret));
-                Files.writeString(secrets.resolve(secret).resolve("replication"), secret + "\n");
-            }
-            Files.createSymbolicLink(secrets.resolve("current"), Path.of("replication-secret"));
-            change(
-                    node,
-                    "password: replication-secret",
-                    "password_file: " + secrets.resolve("current").resolve("replication"));
-            node.sendAgent(Pid.Signal.HUP);
-            WaitFor.until(
-                    "the agent to read the configuration",
-                    PATIENCE,
-                    () -> node.logText().contains("Nothing has changed in the configuration"));
+    private static void usePasswordFile(Node node) throws IOException {
+        Path secrets = secrets(node);
+        for (String secret : List.of("replication-secret", "another-secret")) {
+            Files.createDirectories(secrets.resolve(secret));
+            Files.writeString(secrets.resolve(secret).resolve("replication"), secret + "\n");
         }
-        try (var writer = Writer.start(processCluster.nodes());
-                var connection = Sql.connect(leader)) {
-            Sql.execute(connection, "ALTER ROLE replicator PASSWORD 'another-secret'");
-            for (var node : processCluster.nodes()) {
-                var link = Files.createSymbolicLink(secrets(node).resolve("next"), Path.of("another-secret"));
-                Files.move(link, secrets(node).resolve("current"), StandardCopyOption.ATOMIC_MOVE);
-            }
-            WaitFor.until(
-                    "the password file to have it",
-                    PATIENCE,
-                    () -> Files.readString(Path.of(replica.dataDirectory() + ".pgpass"))
-                            .contains("another-secret"));
-            writer.awaitProgress();
-        }
+        Files.createSymbolicLink(secrets.resolve("current"), Path.of("replication-secret"));
+        change(node, "password: replication-secret", "password_file: " + secrets.resolve("current/replication"));
+        int before = node.logText().length();
+        node.sendAgent(Pid.Signal.HUP);
+        WaitFor.until(
+                "the agent to read the configuration",
+                PATIENCE,
+                () -> node.logText(before).contains("Nothing has changed in the configuration"));
+    }
 
-        processCluster.switchOver(leader, replica);
-        processCluster.awaitLeader(replica);
-        processCluster.awaitSettled();
-        assertThat(SecretScan.told(processCluster)).isEmpty();
+    /** As Kubernetes exchanges a secret: a link points to another directory, and nobody sends a signal. */
+    private static void exchangePasswordFile(Node node) throws IOException {
+        Path link = Files.createSymbolicLink(secrets(node).resolve("next"), Path.of("another-secret"));
+        Files.move(link, secrets(node).resolve("current"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     private static Path secrets(Node node) {

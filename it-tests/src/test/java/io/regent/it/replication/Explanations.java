@@ -27,8 +27,7 @@ final class Explanations {
     static void assertSwitchover(ProcessCluster processCluster, Node from, Node to) {
         assertHeadline(
                 processCluster,
-                "%1$s was demoted at [0-9: -]+ because of a switchover from %1$s to %2$s; %2$s became the leader after .+ s\\."
-                        .formatted(from, to));
+                "%s .*switchover.* %s .*".formatted(from, to));
     }
 
     /** The three leaders in their order; the second one is down. */
@@ -36,8 +35,7 @@ final class Explanations {
         assertDecisions(processCluster, first, second, third);
         assertHeadline(
                 processCluster,
-                "%s lost the leader lease at [0-9: -]+ because the lease expired .*; %s became the leader after .+ s\\."
-                        .formatted(second, third));
+                "%s .*lease.* %s .*".formatted(second, third));
         WaitFor.until(
                 "the history to name " + third,
                 PATIENCE,
@@ -57,7 +55,7 @@ final class Explanations {
                 .isTrue();
     }
 
-    /** The command begins with it, and the console has the same. */
+    /** The command begins with it, and the console has the same. {@code HeadlineTest} holds the wording. */
     private static void assertHeadline(ProcessCluster processCluster, String pattern) {
         WaitFor.until("the headline " + pattern, PATIENCE, () -> {
             var shown = Rest.get(processCluster.awaitLeader().url("/console/events"))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
 import io.regent.Spec;
+import io.regent.it.Doctor;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Rest;
@@ -92,11 +93,7 @@ class FailoverIT {
                 () -> promotedInVain(replicas).isPresent());
         Node stuck = promotedInVain(replicas).orElseThrow();
         Node other = replicas.stream().filter(node -> node != stuck).findFirst().orElseThrow();
-        // The two take turns every primary_start_timeout, which a start of regentctl can outlast.
-        WaitFor.until(
-                "regentctl list to name the cause",
-                PATIENCE,
-                () -> processCluster.ctl("list").output().contains(": the promotion has not finished"));
+        Doctor.awaitFinding(processCluster, "member-problem");
         Files.delete(other.dataDirectory().resolve("held_up"));
 
         processCluster.awaitLeader(other);

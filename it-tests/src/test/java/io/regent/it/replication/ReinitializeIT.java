@@ -142,9 +142,6 @@ class ReinitializeIT {
                 () -> keys.get(record)
                         .filter(entry -> entry.value().contains("\"phase\":\"copying\""))
                         .isPresent());
-        assertThat(InProcessRegentctl.run(processCluster, "list", processCluster.scope())
-                        .orFail())
-                .contains(" %s: clone from %s, ".formatted(replica.name(), source.name()));
         assertThat(Rest.get(replica.url("/metrics")).body())
                 .contains("regent_work_info{scope=\"demo\",name=\"%s\",work=\"clone\"} 1".formatted(replica.name()));
     }

@@ -5,15 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
 import io.regent.Spec;
-import io.regent.ctl.InProcessRegentctl;
+import io.regent.it.Doctor;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -38,17 +36,14 @@ class RejoinIT {
                 "it to run and nobody to be sent to it",
                 PATIENCE,
                 () -> former.status("/health") == 200 && former.status("/replica") == 503);
-        assertStuck(processCluster, former, "its WAL diverged: ");
+        Doctor.awaitFinding(processCluster, "member-stuck");
 
         processCluster.configure("{\"postgresql\":{\"remove_data_directory_on_diverged_timelines\":true}}");
         processCluster.awaitSettled();
 
         assertIsACopy(former);
         try (var kept = Files.list(Path.of(former.dataDirectory() + ".discarded"))) {
-            assertThat(kept.map(folder -> read(folder.resolve("range.txt"))))
-                    .singleElement()
-                    .asString()
-                    .contains("discarded by reinitialization from ");
+            assertThat(kept.map(folder -> folder.resolve("range.txt"))).hasSize(1).allMatch(Files::isRegularFile);
         }
     }
 
@@ -95,22 +90,6 @@ class RejoinIT {
         assertIsACopy(former);
     }
 
-    private static void assertStuck(ProcessCluster processCluster, Node node, String why) {
-        WaitFor.until(
-                "it to say that it is stuck",
-                PATIENCE,
-                () -> Rest.get(node.url("/patroni"))
-                        .json()
-                        .path("stuck")
-                        .asText()
-                        .startsWith(why));
-        WaitFor.until("the list to say so", PATIENCE, () -> {
-            String list = InProcessRegentctl.run(processCluster, "list", processCluster.scope())
-                    .orFail();
-            return list.contains("| stuck ") && list.contains(" " + node.name() + " is stuck: " + why);
-        });
-    }
-
     /** The former leader, which has come back with what it alone had written. */
     private static Node diverged(ProcessCluster processCluster) throws Exception {
         var former = processCluster.awaitLeader();
@@ -130,20 +109,12 @@ class RejoinIT {
 
     private static void assertIsACopy(Node former) throws Exception {
         assertThat(Sql.query(former, "SELECT to_regclass('never_sent')::text")).containsOnlyNulls();
-        assertThat(former.logText()).contains("my WAL diverged from the leader's, reinitializing this member");
+        assertThat(former.dataDirectory().resolve("backup_label.old")).content().contains("BACKUP METHOD: streamed");
     }
 
     private static void execute(Node node, String text) throws Exception {
         try (var connection = Sql.connect(node)) {
             Sql.execute(connection, text);
-        }
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 }

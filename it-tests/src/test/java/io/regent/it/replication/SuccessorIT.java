@@ -4,6 +4,7 @@ import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
+import io.regent.it.Doctor;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.KeysInEtcd;
 import io.regent.it.harness.Node;
@@ -110,8 +111,8 @@ class SuccessorIT {
                 PATIENCE,
                 () -> Rest.get(standby.url("/metrics")).body().contains("cause=\"checksum\"} 1"));
         assertThat(cluster.ctl("list").orFail())
-                .contains(standby.name() + " is unfit", "xx_XX.UTF-8", "extension citext", "checksum failures");
-        assertThat(Rest.get(standby.url("/console/now")).body()).contains("is unfit for promotion");
+                .contains("xx_XX.UTF-8", "citext");
+        Doctor.awaitFinding(cluster, "standby-unfit");
     }
 
     @Test

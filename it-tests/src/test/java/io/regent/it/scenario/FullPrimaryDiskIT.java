@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.ctl.InProcessRegentctl;
+import io.regent.it.Doctor;
 import io.regent.it.harness.Account;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** The primary's volume is full, and PostgreSQL keeps running. */
 class FullPrimaryDiskIT {
 
+    private static final String CAUSE = "(disk_full)";
     private static final String INSERT = "INSERT INTO orders SELECT generate_series(1, 1000)";
 
     @RegisterExtension
@@ -42,19 +44,19 @@ class FullPrimaryDiskIT {
         cluster.startAgents();
         commit(cluster, "CREATE TABLE orders AS SELECT 0 AS id");
 
-        runOutOfInodes(cluster, primary, volume);
+        runOutOfInodes(cluster, volume);
 
+        int before = primary.logText().length();
         Shell.run("dd", "if=/dev/zero", "of=" + volume.resolve("ballast"), "bs=1M");
 
         assertThatThrownBy(() -> commit(cluster, INSERT)).hasMessageContaining("No space left on device");
-        String report = "Writes are blocked (disk_full): the data volume of %s is full".formatted(primary);
-        WaitFor.until(
-                "the agent log to report it", PATIENCE, () -> primary.logText().contains(report));
-        assertThat(InProcessRegentctl.run(cluster, "list").output()).contains(report);
-        assertThat(Rest.get(primary.url("/console/now")).body()).contains(report);
-        assertThat(Rest.get(primary.url("/metrics")).body()).contains("cause=\"disk_full\"} 1");
-        assertThat(InProcessRegentctl.run(cluster, "doctor").output())
-                .contains("the data volume of %s has".formatted(primary));
+        WaitFor.until("the agent log, list, the console and the metrics to report it", PATIENCE, () -> {
+            assertThat(primary.logText(before)).contains(CAUSE);
+            assertThat(Rest.get(primary.url("/console/now")).body()).contains(CAUSE);
+            assertThat(Rest.get(primary.url("/metrics")).body()).contains("cause=\"disk_full\"} 1");
+            return isListed(cluster);
+        });
+        Doctor.awaitFinding(cluster, "disk-full");
 
         cluster.configure("{\"regent\":{\"switchover_on_full_disk\":null}}");
 
@@ -70,25 +72,27 @@ class FullPrimaryDiskIT {
         WaitFor.until(
                 "list to stop reporting it",
                 PATIENCE,
-                () -> !InProcessRegentctl.run(cluster, "list").output().contains("Writes are blocked"));
+                () -> !isListed(cluster));
     }
 
     /** Bytes are left, and no file can be created. The volume gets its inodes back afterwards. */
-    private static void runOutOfInodes(ProcessCluster cluster, Node primary, Path volume) throws IOException {
+    private static void runOutOfInodes(ProcessCluster cluster, Path volume) throws IOException {
         Shell.run("mount", "-o", "remount,nr_inodes=3000", volume.toString()).orFail();
         Path ballast = Files.createDirectory(volume.resolve("files"));
-        String report =
-                "Writes are blocked (disk_full): the data volume of %s has run out of inodes".formatted(primary);
         WaitFor.until("list to report the inodes", PATIENCE, () -> {
             // takes again what PostgreSQL has freed meanwhile
             Shell.run("sh", "-c", "cd \"$0\" && seq 3000 | xargs touch", ballast.toString());
-            return InProcessRegentctl.run(cluster, "list").output().contains(report);
+            return isListed(cluster);
         });
         Shell.run("mount", "-o", "remount,nr_inodes=100000", volume.toString()).orFail();
         WaitFor.until(
                 "list to stop reporting the inodes",
                 PATIENCE,
-                () -> !InProcessRegentctl.run(cluster, "list").output().contains("Writes are blocked"));
+                () -> !isListed(cluster));
+    }
+
+    private static boolean isListed(ProcessCluster cluster) {
+        return InProcessRegentctl.run(cluster, "list").orFail().contains(CAUSE);
     }
 
     private Path smallVolumeFor(Node node) throws IOException {

@@ -19,6 +19,8 @@ import io.regent.postgres.ScramVerifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -63,8 +65,10 @@ class RotatePasswordIT {
                             .output()
                             .contains("All members have the next_password"));
 
-            assertThat(rotate(cluster, "superuser")).contains("keeper has the new password on " + leader);
-            assertThat(rotate(cluster, "rewind")).contains("rewinder has the new password on " + leader);
+            rotate(cluster, "superuser");
+            logIn(leader, "keeper", "next-keeper-secret");
+            rotate(cluster, "rewind");
+            logIn(leader, "rewinder", "next-rewind-secret");
 
             // whoever gave the order for replication is gone right after the change, and an agent starts anew in the
             // middle
@@ -117,6 +121,11 @@ class RotatePasswordIT {
                     () -> Sql.query(node, "SELECT 1 FROM pg_hba_file_rules WHERE auth_method = 'trust'")
                             .isEmpty());
         }
+    }
+
+    private static void logIn(Node node, String user, String password) throws SQLException {
+        DriverManager.getConnection("jdbc:postgresql://127.0.0.1:%d/postgres".formatted(node.postgresPort()), user, password)
+                .close();
     }
 
     private static long refusals(Node node) throws IOException {

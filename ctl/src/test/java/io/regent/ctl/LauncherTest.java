@@ -54,7 +54,8 @@ class LauncherTest {
     @Test
     void a_closed_standard_input_becomes_an_empty_one() throws Exception {
         assertThat(launched("$(readlink /proc/$$/fd/0)", "<&-", Map.of())).isEqualTo("/dev/null");
-        assertThat(launched("$(readlink /proc/$$/fd/0)", "</dev/zero", Map.of())).isEqualTo("/dev/zero");
+        assertThat(launched("$(readlink /proc/$$/fd/0)", "</dev/zero", Map.of()))
+                .isEqualTo("/dev/zero");
     }
 
     private String localeOfJava(String name, String value) throws IOException, InterruptedException {

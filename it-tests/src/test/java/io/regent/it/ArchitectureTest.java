@@ -220,7 +220,8 @@ class ArchitectureTest {
                         .that()
                         .resideInAPackage(module)
                         .should()
-                        .onlyDependOnClassesThat(resideInAnyPackage(existing(allowed)).or(not(resideInAPackage("io.regent..")))),
+                        .onlyDependOnClassesThat(
+                                resideInAnyPackage(existing(allowed)).or(not(resideInAPackage("io.regent..")))),
                 atLeast,
                 module);
     }
@@ -327,8 +328,8 @@ class ArchitectureTest {
         check(
                 noClasses()
                         .that()
-                        .resideOutsideOfPackages(
-                                Stream.concat(Stream.of(existing(CLOCKS)), stores()).toArray(String[]::new))
+                        .resideOutsideOfPackages(Stream.concat(Stream.of(existing(CLOCKS)), stores())
+                                .toArray(String[]::new))
                         .should()
                         .callMethod(System.class, "nanoTime")
                         .orShould()
@@ -440,7 +441,8 @@ class ArchitectureTest {
     @ParameterizedTest
     @ValueSource(strings = {"io.regent.agent.decison..", "io.regent.agent.[setup|adoptoin]"})
     void a_rule_on_a_misspelt_package_fails(String misspelt) {
-        assertThatThrownBy(() -> a_module_uses_only_what_the_design_lets_it_use(misspelt, 0, new String[] {"io.regent.."}))
+        assertThatThrownBy(
+                        () -> a_module_uses_only_what_the_design_lets_it_use(misspelt, 0, new String[] {"io.regent.."}))
                 .hasMessageContaining("packages without classes");
     }
 

@@ -71,12 +71,9 @@ class ClientsIT {
         }
     }
 
-    private void prometheus_has_a_value_for_each_panel(ProcessCluster processCluster)
-            throws IOException {
-        var prometheus = Prometheus.start(
-                clusters.workspace(),
-                processCluster.nodes(),
-                Files.readString(Prometheus.RULES));
+    private void prometheus_has_a_value_for_each_panel(ProcessCluster processCluster) throws IOException {
+        var prometheus =
+                Prometheus.start(clusters.workspace(), processCluster.nodes(), Files.readString(Prometheus.RULES));
 
         for (var panel : new ObjectMapper().readTree(DASHBOARD.toFile()).path("panels")) {
             for (var target : panel.path("targets")) {

@@ -25,17 +25,13 @@ final class Explanations {
     private Explanations() {}
 
     static void assertSwitchover(ProcessCluster processCluster, Node from, Node to) {
-        assertHeadline(
-                processCluster,
-                "%s .*switchover.* %s .*".formatted(from, to));
+        assertHeadline(processCluster, "%s .*switchover.* %s .*".formatted(from, to));
     }
 
     /** The three leaders in their order; the second one is down. */
     static void assertFailoverAfterSwitchover(ProcessCluster processCluster, Node first, Node second, Node third) {
         assertDecisions(processCluster, first, second, third);
-        assertHeadline(
-                processCluster,
-                "%s .*lease.* %s .*".formatted(second, third));
+        assertHeadline(processCluster, "%s .*lease.* %s .*".formatted(second, third));
         WaitFor.until(
                 "the history to name " + third,
                 PATIENCE,

@@ -43,7 +43,9 @@ class RejoinIT {
 
         assertIsACopy(former);
         try (var kept = Files.list(Path.of(former.dataDirectory() + ".discarded"))) {
-            assertThat(kept.map(folder -> folder.resolve("range.txt"))).hasSize(1).allMatch(Files::isRegularFile);
+            assertThat(kept.map(folder -> folder.resolve("range.txt")))
+                    .hasSize(1)
+                    .allMatch(Files::isRegularFile);
         }
     }
 

@@ -110,8 +110,7 @@ class SuccessorIT {
                 "the metric",
                 PATIENCE,
                 () -> Rest.get(standby.url("/metrics")).body().contains("cause=\"checksum\"} 1"));
-        assertThat(cluster.ctl("list").orFail())
-                .contains("xx_XX.UTF-8", "citext");
+        assertThat(cluster.ctl("list").orFail()).contains("xx_XX.UTF-8", "citext");
         Doctor.awaitFinding(cluster, "standby-unfit");
     }
 

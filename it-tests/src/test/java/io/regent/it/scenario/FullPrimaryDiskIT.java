@@ -69,10 +69,7 @@ class FullPrimaryDiskIT {
                         "SELECT count(*) FROM orders WHERE id = 0 AND NOT pg_is_in_recovery()"))
                 .containsExactly("1");
         assertThat(primary.logText()).as("the first attempt succeeds").doesNotContain("starting as the primary again");
-        WaitFor.until(
-                "list to stop reporting it",
-                PATIENCE,
-                () -> !isListed(cluster));
+        WaitFor.until("list to stop reporting it", PATIENCE, () -> !isListed(cluster));
     }
 
     /** Bytes are left, and no file can be created. The volume gets its inodes back afterwards. */
@@ -85,10 +82,7 @@ class FullPrimaryDiskIT {
             return isListed(cluster);
         });
         Shell.run("mount", "-o", "remount,nr_inodes=100000", volume.toString()).orFail();
-        WaitFor.until(
-                "list to stop reporting the inodes",
-                PATIENCE,
-                () -> !isListed(cluster));
+        WaitFor.until("list to stop reporting the inodes", PATIENCE, () -> !isListed(cluster));
     }
 
     private static boolean isListed(ProcessCluster cluster) {

@@ -124,7 +124,8 @@ class RotatePasswordIT {
     }
 
     private static void logIn(Node node, String user, String password) throws SQLException {
-        DriverManager.getConnection("jdbc:postgresql://127.0.0.1:%d/postgres".formatted(node.postgresPort()), user, password)
+        DriverManager.getConnection(
+                        "jdbc:postgresql://127.0.0.1:%d/postgres".formatted(node.postgresPort()), user, password)
                 .close();
     }
 

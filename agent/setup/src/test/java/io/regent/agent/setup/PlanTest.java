@@ -67,7 +67,8 @@ class PlanTest {
     }
 
     private Plan plan(InputStream in) {
-        var plan = new Plan(new InitOptions(), in, new PrintStream(OutputStream.nullOutputStream()), signalHandlers::add);
+        var plan =
+                new Plan(new InitOptions(), in, new PrintStream(OutputStream.nullOutputStream()), signalHandlers::add);
         for (String step : List.of("a", "b")) {
             plan.add(step, undo -> {
                 undo.add("delete " + step, () -> events.add("undo " + step));

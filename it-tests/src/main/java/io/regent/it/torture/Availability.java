@@ -1,8 +1,10 @@
 package io.regent.it.torture;
 
 import io.regent.it.torture.Hit.Role;
+import io.regent.it.torture.Stalls.Stall;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 
 /**
@@ -21,15 +23,29 @@ record Availability(Setup setup, Circumstances circumstances, List<Hit> hits, bo
     /** In seconds: a disk must be full for this long before the switchover. */
     private static final int FULL_DISK_DELAY = 10;
 
-    /** The routes on which writes stopped for longer than the faults allow, each as a sentence. */
-    List<String> exceeded(Map<Route, Double> outages) {
+    /** The routes on which writes stopped for longer than the faults allow. */
+    List<Violation> exceeded(Map<Route, Double> outages) {
         return bound().stream()
                 .boxed()
                 .flatMap(bound -> outages.entrySet().stream()
                         .filter(outage -> outage.getValue() > limit(bound, outage.getKey()))
                         .map(outage -> "not available: no commit through %s for %.1f s, the bound is %.1f s"
                                 .formatted(outage.getKey(), outage.getValue(), limit(bound, outage.getKey()))))
+                .map(Violation::ofTimeBound)
                 .toList();
+    }
+
+    /**
+     * Judges a primary that was restarted or replaced. Where a member was seen to stall, the lease may not have been renewed in time, and then the
+     * primary had to be demoted.
+     */
+    Optional<Violation> needlessOutage(String before, String after, List<Stall> stalls) {
+        return before.equals(after) || primaryMayStop()
+                ? Optional.empty()
+                : Optional.of(new Violation(
+                        "needless outage: the primary was %s and is %s, although no fault required that"
+                                .formatted(before, after),
+                        Stalls.anyWithoutFault(stalls, hits)));
     }
 
     private static double limit(double bound, Route route) {

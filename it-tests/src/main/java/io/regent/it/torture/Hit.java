@@ -29,6 +29,13 @@ record Hit(TortureFault fault, String host, Role role, int lasting) {
                 : member.equals(host);
     }
 
+    /** Whether it explains that this member does not answer. A round does not record which voters a lost majority has cut off. */
+    boolean mayStall(String member) {
+        return fault == TortureFault.POWER_CUT_EVERYWHERE
+                || fault == TortureFault.LOSE_MAJORITY
+                || (disrupts() && reaches(member));
+    }
+
     /** Whether it concerns more than its host. */
     boolean spreads() {
         return switch (fault) {

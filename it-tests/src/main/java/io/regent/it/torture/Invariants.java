@@ -17,7 +17,9 @@ final class Invariants {
     private final Circumstances circumstances;
     private final Scene scene;
     private final Routes routes;
+    private final Stalls stalls;
     private final RunLog log;
+    private final Optional<Violation> lateCopies;
     private final boolean hadCandidate;
     private final Optional<String> primary;
     private final Map<String, String> postmasters;
@@ -31,56 +33,80 @@ final class Invariants {
             Routes routes,
             Host gateway,
             Changes changes,
+            Stalls stalls,
             RunLog log) {
         this.setup = setup;
         this.circumstances = circumstances;
         this.scene = scene;
         this.routes = routes;
+        this.stalls = stalls;
         this.log = log;
         hadCandidate = setup.mode() == Mode.ASYNC || awaitSynchronousCandidate();
-        awaitConfiguredCopies();
+        lateCopies = awaitConfiguredCopies();
         postmasters = postmasters();
         begun = log.now();
         primary = incarnationOf(scene.leader());
         reports = new ReportWatch(
-                setup, scene, gateway, () -> Math.max(scene.ledger().lastTold(), routes.lastCommit()), changes, log);
+                setup,
+                scene,
+                gateway,
+                () -> Math.max(scene.ledger().lastTold(), routes.lastCommit()),
+                changes,
+                stalls,
+                log);
     }
 
     /** Ends the observation, and returns the violations. */
-    List<String> violations(List<Hit> hits) {
+    List<Violation> violations(List<Hit> hits) {
         var said = reports.end();
         var availability = new Availability(setup, circumstances, hits, hadCandidate && !wouldSwitchToFullDisk(hits));
         log.detail(
                 "bound: %s, the primary may stop: %s".formatted(availability.bound(), availability.primaryMayStop()));
         var violations = new ArrayList<>(availability.exceeded(routes.outages()));
+        lateCopies.ifPresent(violations::add);
+        var stalled = stalls.since(begun);
+        log.detail("stalled without a fault: " + Stalls.withoutFault(stalled, hits, 0));
         var now = incarnationOf(scene.leader());
-        if (primary.isPresent() && now.isPresent() && !now.equals(primary) && !availability.primaryMayStop()) {
-            violations.add("needless outage: the primary was %s and is %s, although no fault required that"
-                    .formatted(primary.get(), now.get()));
+        if (primary.isPresent() && now.isPresent()) {
+            availability.needlessOutage(primary.get(), now.get(), stalled).ifPresent(violations::add);
         }
         violations.addAll(new Truthfulness(setup, hits, now.isPresent() && now.equals(primary)).untrue(said));
         var unseen = scene.operator().takeUnseenResults();
         if (availability.isUndisturbed()) {
             violations.addAll(unseen);
         }
+        // A member key expires at least two thirds of ttl into a stall, and the probes can miss the stall's first
+        // second.
+        var dropped = Stalls.withoutFault(stalled, hits, 2.0 * setup.ttl() / 3 - 1);
         violations.addAll(new Redundancy(
-                        Redundancy.configured(setup, circumstances), circumstances.topology(), hits, steadyMembers())
+                        Redundancy.configured(setup, circumstances),
+                        circumstances.topology(),
+                        hits,
+                        steadyMembers(),
+                        dropped)
                 .violations(scene.ledger().since(begun)));
         return violations;
     }
 
-    /** Standbys that have just come back get their time. If that is not enough, the commits of the round show it. */
-    private void awaitConfiguredCopies() {
+    /** Waits until standbys that have just come back are synchronous again, so that a slow return is not taken for too few copies in the round. */
+    private Optional<Violation> awaitConfiguredCopies() {
         double since = log.now();
         int configured = Redundancy.configured(setup, circumstances);
         try {
             WaitFor.until(
                     "a commit with all its copies",
-                    toBeChosen(),
+                    WaitFor.PATIENCE,
                     () -> scene.ledger().since(since).stream().anyMatch(commit -> commit.standbys() >= configured));
         } catch (AssertionError none) {
-            log.detail("no commit waits for %d standbys before the round".formatted(configured));
+            return Optional.of(Violation.ofSafety(
+                    "too few copies: no commit waits for %d standbys in a healthy cluster".formatted(configured)));
         }
+        double took = log.now() - since;
+        return took > toBeChosen().toSeconds()
+                ? Optional.of(
+                        Violation.ofTimeBound("commits waited for %d standbys only %.0f s after the cluster was healthy"
+                                .formatted(configured, took)))
+                : Optional.empty();
     }
 
     /** A standby that has just come back becomes a synchronous one within two HA cycles, and a member shows that a cycle later. */

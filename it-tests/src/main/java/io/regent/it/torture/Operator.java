@@ -9,6 +9,7 @@ import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.SocketTimeoutException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -47,7 +48,7 @@ final class Operator {
 
     private final Product product;
     private final List<Host> hosts;
-    private final List<String> unseenResults = new CopyOnWriteArrayList<>();
+    private final List<Violation> unseenResults = new CopyOnWriteArrayList<>();
     private final int usualTtl;
     private final Path file;
     private final RunLog log;
@@ -196,14 +197,24 @@ final class Operator {
                     Sql.execute(connection, "INSERT INTO by_route VALUES ('operator')");
                 }
             } catch (SQLException e) {
-                unseenResults.add("not truthful: the command said '%s', but a client there got: %s"
-                        .formatted(result.group(), e.getMessage()));
+                unseenResults.add(unseen(result.group(), e));
             }
         });
     }
 
+    /** A server that refuses the client disproves the command. A timeout shows only that the server is slow. */
+    static Violation unseen(String reported, SQLException error) {
+        // the driver's login timeout has no cause
+        boolean timedOut = error.getCause() instanceof SocketTimeoutException
+                || "Connection attempt timed out.".equals(error.getMessage());
+        return new Violation(
+                "not truthful: the command said '%s', but a client there got: %s"
+                        .formatted(reported, error.getMessage()),
+                timedOut);
+    }
+
     /** The reported successes that a client could not see, since the last call. */
-    List<String> takeUnseenResults() {
+    List<Violation> takeUnseenResults() {
         var taken = List.copyOf(unseenResults);
         unseenResults.clear();
         return taken;

@@ -84,7 +84,7 @@ final class Proof {
         comesTrue(() -> scene.ledger().since(since).stream().anyMatch(commit -> commit.standbys() == 0));
         ServerConnections.execute(primary, "ALTER SYSTEM RESET synchronous_standby_names");
         ServerConnections.execute(primary, "SELECT pg_reload_conf()");
-        expect(invariants.violations(List.of()), "too few copies", "commits with too few copies");
+        expect(atAnyLoad(invariants), "too few copies", "commits with too few copies");
     }
 
     /** Regent cannot know of a lock that an application holds, so no report names it. */
@@ -97,7 +97,7 @@ final class Proof {
             Sql.execute(connection, "LOCK TABLE told, by_route");
             comesTrue(() -> log.now() - routes.lastCommit() > BLOCKED_FOR);
         }
-        var violations = invariants.violations(List.of());
+        var violations = all(invariants);
         routes.outages()
                 .keySet()
                 .forEach(route -> expect(violations, "no commit through " + route, "an outage through " + route));
@@ -110,7 +110,7 @@ final class Proof {
         log.say("reporting a switchover that did not happen");
         var invariants = observation.get();
         scene.operator().verify("Successfully switched over to \"%s\"".formatted(Target.STANDBY_1.in(scene)));
-        expect(invariants.violations(List.of()), "the command said", "a success that no client sees");
+        expect(atAnyLoad(invariants), "the command said", "a success that no client sees");
     }
 
     private void stopPrimary() {
@@ -119,7 +119,7 @@ final class Proof {
         scene.leader().signalPostmaster("INT");
         double stopped = log.now() + 1;
         expect(clusterHealth.await(stopped, TO_BE_REPAIRED).isPresent(), "that the cluster is well again");
-        expect(invariants.violations(List.of()), "needless outage", "a needless outage");
+        expect(all(invariants), "needless outage", "a needless outage");
     }
 
     private void loseCommit() throws SQLException {
@@ -161,6 +161,18 @@ final class Proof {
         ServerConnections.execute(standby, "ALTER SYSTEM SET primary_conninfo = ''");
         ServerConnections.execute(standby, "SELECT pg_reload_conf()");
         expect(comesTrue(() -> !clusterHealth.look().missing().isEmpty()), "a standby that does not stream");
+    }
+
+    private static List<String> all(Invariants invariants) {
+        return invariants.violations(List.of()).stream().map(Violation::text).toList();
+    }
+
+    /** The violations that neither load nor {@code --ignore-bounds} excuses. */
+    private static List<String> atAnyLoad(Invariants invariants) {
+        return invariants.violations(List.of()).stream()
+                .filter(violation -> violation.counts(Double.POSITIVE_INFINITY, true))
+                .map(Violation::text)
+                .toList();
     }
 
     private static boolean comesTrue(WaitFor.Condition condition) {

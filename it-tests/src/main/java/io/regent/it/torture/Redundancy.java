@@ -11,8 +11,9 @@ import java.util.regex.Pattern;
  *
  * @param configured for how many standbys a commit has to wait
  * @param steady the members whose PostgreSQL ran through the round without a restart
+ * @param stalled the members that did not answer for so long that the primary may have dropped them
  */
-record Redundancy(int configured, Topology topology, List<Hit> hits, Set<String> steady) {
+record Redundancy(int configured, Topology topology, List<Hit> hits, Set<String> steady, Set<String> stalled) {
 
     private static final Pattern COUNT = Pattern.compile("(?i)\\s*(?:ANY|FIRST)?\\s*(\\d+)\\s*\\(.*");
 
@@ -34,8 +35,8 @@ record Redundancy(int configured, Topology topology, List<Hit> hits, Set<String>
         return standbyNames.isBlank() ? 0 : 1;
     }
 
-    /** One sentence for each server and timeline with such commits. */
-    List<String> violations(Collection<Commit> commits) {
+    /** One violation for each server and timeline with such commits. It is only a missed time bound if the standbys that were needed had stalled. */
+    List<Violation> violations(Collection<Commit> commits) {
         var unprotected = commits.stream()
                 .filter(commit -> commit.standbys() < configured)
                 .toList();
@@ -44,7 +45,7 @@ record Redundancy(int configured, Topology topology, List<Hit> hits, Set<String>
                 .distinct()
                 .sorted()
                 .filter(reign -> healthyStandbys(primaryOf(reign)).size() >= configured)
-                .map(reign -> describe(
+                .map(reign -> violation(
                         reign,
                         unprotected.stream()
                                 .filter(commit -> commit.reign().equals(reign))
@@ -53,16 +54,19 @@ record Redundancy(int configured, Topology topology, List<Hit> hits, Set<String>
                 .toList();
     }
 
-    private String describe(Reign reign, List<Commit> commits) {
+    private Violation violation(Reign reign, List<Commit> commits) {
         String primary = primaryOf(reign);
-        return "too few copies: from %.1f s to %.1f s, %s acknowledged %d commits with fewer than %d synchronous standbys, although %s were healthy"
-                .formatted(
-                        commits.getFirst().told(),
-                        commits.getLast().told(),
-                        primary,
-                        commits.size(),
-                        configured,
-                        healthyStandbys(primary));
+        var healthy = healthyStandbys(primary);
+        return new Violation(
+                "too few copies: from %.1f s to %.1f s, %s acknowledged %d commits with fewer than %d synchronous standbys, although %s were healthy"
+                        .formatted(
+                                commits.getFirst().told(),
+                                commits.getLast().told(),
+                                primary,
+                                commits.size(),
+                                configured,
+                                healthy),
+                healthy.stream().filter(standby -> !stalled.contains(standby)).count() < configured);
     }
 
     private static String primaryOf(Reign reign) {

@@ -27,12 +27,21 @@ final class ReportWatch {
     private final Setup setup;
     private final DoubleSupplier lastCommit;
     private final Changes changes;
+    private final Stalls stalls;
     private final RunLog log;
     private final List<Report> reports = new CopyOnWriteArrayList<>();
     private volatile boolean ended;
 
     /** @param lastCommit of any client, in seconds of the run */
-    ReportWatch(Setup setup, Scene scene, Host gateway, DoubleSupplier lastCommit, Changes changes, RunLog log) {
+    ReportWatch(
+            Setup setup,
+            Scene scene,
+            Host gateway,
+            DoubleSupplier lastCommit,
+            Changes changes,
+            Stalls stalls,
+            RunLog log) {
+        this.stalls = stalls;
         this.changes = changes;
         this.setup = setup;
         this.lastCommit = lastCommit;
@@ -89,14 +98,15 @@ final class ReportWatch {
                 double blockedFor = log.now() - since;
                 if (blockedFor > source.deadline(setup)) {
                     double asked = log.now();
-                    var report = causes.get().map(named -> new Report(source, member, blockedFor, named));
-                    report.ifPresent(said -> log.detail("  " + said));
+                    var named = causes.get();
+                    named.ifPresent(said -> log.detail("  %s%s after %.1f s without a commit: %s"
+                            .formatted(source, member.map(name -> " of " + name).orElse(""), blockedFor, said)));
                     LockSupport.parkNanos(TO_RECONNECT.toNanos());
                     if (lastCommit.getAsDouble() <= since) {
                         // a wrong cause is wrong at any time, but a new cause takes time to detect
-                        report.filter(said ->
-                                        !said.causes().isEmpty() || changes.latest() < asked - timeToCatchUp(source))
-                                .ifPresent(reports::add);
+                        named.filter(said -> !said.isEmpty() || changes.latest() < asked - timeToCatchUp(source))
+                                .ifPresent(said ->
+                                        reports.add(new Report(source, member, blockedFor, said, stalls.since(since))));
                     }
                 }
                 LockSupport.parkNanos(BETWEEN_CHECKS.toNanos());

@@ -21,9 +21,6 @@ final class Run implements AutoCloseable {
 
     /** In seconds: for so much longer it is seen whether a cluster that is late comes back at all. */
     private static final int PATIENCE = 120;
-    /** With so many processes waiting for each processor a cluster may be late. */
-    private static final int BUSY = 3;
-
     private static final Duration FIRST_START = Duration.ofMinutes(4);
     /** The number of the host with HAProxy, Prometheus and the subscriber. */
     private static final int GATEWAY = 9;
@@ -137,7 +134,7 @@ final class Run implements AutoCloseable {
      * Rounds of faults until the time is over; one at least, and all that somebody has written down.
      *
      * @param goOn whether a broken promise does not end it
-     * @param ignoreBounds whether violations that a slow machine can cause are only reported
+     * @param ignoreBounds whether missed time bounds are only reported
      */
     void torture(Plan plan, Duration time, boolean goOn, boolean ignoreBounds) throws SQLException {
         if (setup.hasSubscriber()) {
@@ -217,7 +214,7 @@ final class Run implements AutoCloseable {
         double load = load();
         report(
                 prediction
-                        .flatMap(known -> known.untrue(scene.leader(), log.now() - ledger.lastTold(), setup.ttl()))
+                        .flatMap(known -> known.untrue(scene.leader().toString(), log.now() - ledger.lastTold(), setup.ttl()))
                         .stream()
                         .toList(),
                 load,
@@ -250,16 +247,15 @@ final class Run implements AutoCloseable {
     }
 
     private Invariants observe() {
-        return new Invariants(setup, circumstances, scene, routes, gateway, changes, log);
+        return new Invariants(setup, circumstances, scene, routes, gateway, changes, watch.stalls(), log);
     }
 
-    /** An overloaded machine delays commits, reports and lease renewals, and so can cause each of these violations. */
-    private void report(List<String> violations, double load, boolean ignoreBounds) {
-        for (String violation : violations) {
-            if (ignoreBounds || load > BUSY) {
-                log.say("  not counted, at a load of %.1f for each processor: %s".formatted(load, violation));
+    private void report(List<Violation> violations, double load, boolean ignoreBounds) {
+        for (Violation violation : violations) {
+            if (violation.counts(load, ignoreBounds)) {
+                breakPromise(violation.text());
             } else {
-                breakPromise(violation);
+                log.say("  not counted, at a load of %.1f for each processor: %s".formatted(load, violation.text()));
             }
         }
     }
@@ -284,7 +280,7 @@ final class Run implements AutoCloseable {
                     .formatted(
                             LIMIT + PATIENCE,
                             String.join("; ", clusterHealth.look().missing())));
-        } else if (load > BUSY) {
+        } else if (load > Violation.BUSY) {
             log.say("  late, on a machine with %.0f times the work that it can do".formatted(load));
         } else {
             breakPromise("well only after %.0f s".formatted(log.now() - healed));

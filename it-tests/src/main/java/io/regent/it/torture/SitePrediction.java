@@ -21,21 +21,22 @@ record SitePrediction(JsonNode said, int lasting) {
     }
 
     /**
-     * Compares at the end of the fault.
+     * Compares at the end of the fault. Writes that have not resumed yet are late; another leader, or commits that should block, make the prediction false.
      *
      * @param idle seconds since the last acknowledged commit
      * @param ttl in seconds; a lost synchronous standby holds up commits for that long
      */
-    Optional<String> untrue(Host leader, double idle, int ttl) {
+    Optional<Violation> untrue(String leader, double idle, int ttl) {
         boolean writes = said.has("leader") && !said.path("commits").asText().equals("block");
         boolean isNamed = Stream.concat(
                         Stream.of(said.path("leader")),
                         said.path("alternatives").valueStream())
-                .anyMatch(name -> name.asText().equals(leader.toString()));
+                .anyMatch(name -> name.asText().equals(leader));
         boolean holds = writes ? isNamed && idle < MARGIN : idle >= MARGIN;
         return holds || lasting < said.path("seconds").asInt(ttl) + MARGIN
                 ? Optional.empty()
-                : Optional.of(
-                        "what-if said %s, but the last commit was on %s, %.0f s ago".formatted(said, leader, idle));
+                : Optional.of(new Violation(
+                        "what-if said %s, but the last commit was on %s, %.0f s ago".formatted(said, leader, idle),
+                        writes && idle >= MARGIN));
     }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 
-/** Writes down each change in what a member says of itself, for whoever reads the log of a run that went wrong. */
+/** Probes every member. It logs each change in what a member reports, and records the stalls. */
 final class StateWatch implements AutoCloseable {
 
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
@@ -19,6 +19,7 @@ final class StateWatch implements AutoCloseable {
 
     private final Endpoints endpoints;
     private final Map<Host, String> latest = new ConcurrentHashMap<>();
+    private final Stalls stalls = new Stalls();
     private volatile boolean ended;
 
     StateWatch(List<Host> hosts, Endpoints endpoints, Changes changes, RunLog log) {
@@ -31,10 +32,16 @@ final class StateWatch implements AutoCloseable {
         return latest.getOrDefault(host, "");
     }
 
+    Stalls stalls() {
+        return stalls;
+    }
+
     private void watch(Host host, Changes changes, RunLog log) {
         String before = "";
+        double due = log.now();
         while (!ended) {
             String state = state(host);
+            stalls.probed(host.toString(), due, log.now(), !state.equals(NOTHING));
             if (!state.equals(before)) {
                 log.detail("  %s says: %s".formatted(host, state));
                 latest.put(host, state);
@@ -43,6 +50,7 @@ final class StateWatch implements AutoCloseable {
                 }
                 before = state;
             }
+            due = log.now() + BETWEEN_LOOKS.toSeconds();
             LockSupport.parkNanos(BETWEEN_LOOKS.toNanos());
         }
     }

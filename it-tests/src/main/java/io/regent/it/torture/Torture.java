@@ -115,7 +115,7 @@ public final class Torture implements Callable<Integer> {
     @Option(
             names = "--ignore-bounds",
             description =
-                    "reports long outages, needless outages and untrue reports, but does not fail for them: for a shared machine")
+                    "reports missed time bounds, but does not fail for them: for a shared machine. Safety invariants still count")
     private boolean ignoreBounds;
 
     @Option(names = "--go-on", description = "goes on with the next round after a broken promise")

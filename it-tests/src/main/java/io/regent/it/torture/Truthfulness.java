@@ -1,7 +1,10 @@
 package io.regent.it.torture;
 
+import io.regent.it.torture.Stalls.Stall;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -17,6 +20,10 @@ record Truthfulness(Setup setup, List<Hit> hits, boolean primaryKept) {
     private static final int TO_DETECT = 10;
     /** In seconds: Prometheus scrapes, and then evaluates its rules. */
     private static final int TO_SCRAPE = 3;
+
+    /** The causes that follow from a timeout. A stalled member makes them true without a fault. */
+    private static final Set<String> OF_TIMEOUTS =
+            Set.of("dcs_unreachable", "no_leader", "primary_unreachable", "postmaster_hung", "disk_hung");
 
     /** Where an operator looks. */
     enum Source {
@@ -48,27 +55,40 @@ record Truthfulness(Setup setup, List<Hit> hits, boolean primaryKept) {
      * @param member whose console it is
      * @param blockedFor in seconds, when the source was asked
      * @param causes as {@code writes_blocked} names them; empty when it reported nothing
+     * @param stalls of any member during this outage
      */
-    record Report(Source source, Optional<String> member, double blockedFor, Set<String> causes) {}
+    record Report(Source source, Optional<String> member, double blockedFor, Set<String> causes, List<Stall> stalls) {}
 
-    /** The first untrue report of each source, as a sentence. */
-    List<String> untrue(List<Report> reports) {
-        var seen = new HashSet<Source>();
+    /** The first late report and the first false report of each source. */
+    List<Violation> untrue(List<Report> reports) {
+        var first = new LinkedHashMap<Map.Entry<Source, Boolean>, Violation>();
+        for (Report report : reports) {
+            if (isDue(report)) {
+                judge(report).ifPresent(found -> first.putIfAbsent(Map.entry(report.source(), found.late()), found));
+            }
+        }
+        return List.copyOf(first.values());
+    }
+
+    /** A missing report is late. A cause that no fault explains is false, unless it is a timeout and a member was seen to stall. */
+    private Optional<Violation> judge(Report report) {
+        String said = "not truthful: after %.0f s without a commit, %s%s"
+                .formatted(
+                        report.blockedFor(),
+                        report.source().words,
+                        report.member().map(name -> " of " + name).orElse(""));
+        if (report.causes().isEmpty()) {
+            return Optional.of(Violation.ofTimeBound(said + " reported nothing"));
+        }
         var possible = possibleCauses();
-        return reports.stream()
-                .filter(this::isDue)
-                .filter(report -> report.causes().isEmpty() || !possible.containsAll(report.causes()))
-                .filter(report -> seen.add(report.source()))
-                .map(report -> "not truthful: after %.0f s without a commit, %s%s %s"
-                        .formatted(
-                                report.blockedFor(),
-                                report.source().words,
-                                report.member().map(name -> " of " + name).orElse(""),
-                                report.causes().isEmpty()
-                                        ? "reported nothing"
-                                        : "named %s, but the faults explain only %s"
-                                                .formatted(new TreeSet<>(report.causes()), possible)))
-                .toList();
+        var unexplained = new HashSet<>(report.causes());
+        unexplained.removeAll(possible);
+        if (unexplained.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(new Violation(
+                "%s named %s, but the faults explain only %s".formatted(said, new TreeSet<>(report.causes()), possible),
+                OF_TIMEOUTS.containsAll(unexplained) && Stalls.anyWithoutFault(report.stalls(), hits)));
     }
 
     /** A member that a fault has hit may know nothing of the others. */

@@ -3,6 +3,7 @@ package io.regent.it.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.Product;
+import io.regent.it.torture.Stalls.Stall;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
@@ -64,8 +65,30 @@ class AvailabilityTest {
         var outages = Map.of(Route.LIBPQ, 43.0, Route.VIP, 43.1, Route.HAPROXY, 50.0);
 
         assertThat(availability("power-cut", Mode.ASYNC, 20, "raft").exceeded(outages))
-                .containsExactly("not available: no commit through vip for 43.1 s, the bound is 43.0 s");
+                .containsExactly(
+                        Violation.ofTimeBound("not available: no commit through vip for 43.1 s, the bound is 43.0 s"));
         assertThat(availability("lose-majority", Mode.ASYNC, 20, "raft").exceeded(outages))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"h1, false", "h2, true", "h3, false"})
+    void a_needless_outage_counts_at_any_load_unless_a_member_stalled_without_a_fault(String stalled, boolean counts) {
+        var availability = availability("power-cut:standby-1", Mode.ASYNC, 20, "raft");
+
+        assertThat(availability.needlessOutage("h1", "h3", List.of(new Stall(stalled, 10, 12))))
+                .map(ViolationTest::countsAtAnyLoad)
+                .contains(counts);
+        assertThat(availability.needlessOutage("h1", "h3", List.of()))
+                .map(ViolationTest::countsAtAnyLoad)
+                .contains(true);
+    }
+
+    @Test
+    void an_outage_is_not_needless_when_the_primary_was_kept_or_had_to_stop() {
+        assertThat(availability("power-cut:standby-1", Mode.ASYNC, 20, "raft").needlessOutage("h1", "h1", List.of()))
+                .isEmpty();
+        assertThat(availability("power-cut", Mode.ASYNC, 20, "raft").needlessOutage("h1", "h3", List.of()))
                 .isEmpty();
     }
 

@@ -30,6 +30,7 @@ class RedundancyTest {
         var commits = List.of(commit(1, 10, 1), commit(2, 12.4, 0), commit(2, 12, 0), commit(2, 13, 1));
 
         assertThat(redundancy(1, "switchover", "h2 h3").violations(commits))
+                .map(Violation::text)
                 .containsExactly(
                         "too few copies: from 12.0 s to 12.4 s, h2 acknowledged 2 commits with fewer than 1 synchronous standbys, although [h3] were healthy");
     }
@@ -55,13 +56,25 @@ class RedundancyTest {
                 .hasSize(violation ? 1 : 0);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, none, true", "1, h1, true", "1, h2, true", "1, h2 h3, false", "2, h2, false"})
+    void too_few_copies_count_at_any_load_while_enough_standbys_have_not_stalled(
+            int configured, String stalled, boolean counts) {
+        var redundancy = new Redundancy(
+                configured, Topology.THREE, List.of(), Set.of("h1", "h2", "h3"), Set.of(stalled.split(" ")));
+
+        assertThat(redundancy.violations(List.of(commit(1, 10, 0))))
+                .map(ViolationTest::countsAtAnyLoad)
+                .containsExactly(counts);
+    }
+
     @Test
     void with_sites_only_a_standby_in_another_site_counts() {
         var commits = List.of(commit(1, 10, 0));
 
-        assertThat(new Redundancy(1, Topology.SITES, List.of(), Set.of("h2")).violations(commits))
+        assertThat(new Redundancy(1, Topology.SITES, List.of(), Set.of("h2"), Set.of()).violations(commits))
                 .isEmpty();
-        assertThat(new Redundancy(1, Topology.SITES, List.of(), Set.of("h3")).violations(commits))
+        assertThat(new Redundancy(1, Topology.SITES, List.of(), Set.of("h3"), Set.of()).violations(commits))
                 .hasSize(1);
     }
 
@@ -70,7 +83,8 @@ class RedundancyTest {
                 configured,
                 Topology.THREE,
                 AvailabilityTest.hits(faults, Topology.THREE),
-                steady.equals("none") ? Set.of() : Set.of(steady.split(" ")));
+                steady.equals("none") ? Set.of() : Set.of(steady.split(" ")),
+                Set.of());
     }
 
     private static Commit commit(int host, double at, int standbys) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Shell;
+import io.regent.it.torture.Stalls.Stall;
 import io.regent.it.torture.Truthfulness.Report;
 import io.regent.it.torture.Truthfulness.Source;
 import java.io.IOException;
@@ -48,7 +49,8 @@ class TruthfulnessTest {
             int seconds,
             @Nullable String cause,
             boolean isTrue) {
-        var report = new Report(source, Optional.ofNullable(member), seconds, cause == null ? Set.of() : Set.of(cause));
+        var report = new Report(
+                source, Optional.ofNullable(member), seconds, cause == null ? Set.of() : Set.of(cause), List.of());
 
         assertThat(truthfulness(fault, mode, primaryKept).untrue(List.of(report)))
                 .hasSize(isTrue ? 0 : 1);
@@ -57,15 +59,50 @@ class TruthfulnessTest {
     @Test
     void each_source_is_named_once() {
         var reports = List.of(
-                new Report(Source.LIST, Optional.empty(), 21, Set.of()),
-                new Report(Source.LIST, Optional.empty(), 25, Set.of()),
-                new Report(Source.CONSOLE, Optional.of("h2"), 26, Set.of("no_leader")));
+                new Report(Source.LIST, Optional.empty(), 21, Set.of(), List.of()),
+                new Report(Source.LIST, Optional.empty(), 25, Set.of(), List.of()),
+                new Report(Source.CONSOLE, Optional.of("h2"), 26, Set.of("no_leader"), List.of()));
 
         assertThat(truthfulness("freeze-postmaster", Mode.ASYNC, true).untrue(reports))
+                .map(Violation::text)
                 .containsExactly(
                         "not truthful: after 21 s without a commit, regentctl list reported nothing",
                         "not truthful: after 26 s without a commit, the console of h2 named [no_leader],"
                                 + " but the faults explain only [postmaster_hung]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            # cause         | stalled | counts at any load
+                            |         | false
+            dcs_unreachable |         | true
+            dcs_unreachable | h2      | false
+            dcs_unreachable | h1      | true
+            disk_full       | h2      | true
+            """)
+    void a_false_report_counts_at_any_load_unless_a_stall_without_a_fault_makes_it_true(
+            @Nullable String cause, @Nullable String stalled, boolean counts) {
+        var report = new Report(
+                Source.LIST,
+                Optional.empty(),
+                21,
+                cause == null ? Set.of() : Set.of(cause),
+                stalled == null ? List.of() : List.of(new Stall(stalled, 10, 12)));
+
+        assertThat(truthfulness("freeze-postmaster", Mode.ASYNC, true).untrue(List.of(report)))
+                .map(ViolationTest::countsAtAnyLoad)
+                .containsExactly(counts);
+    }
+
+    @Test
+    void a_late_report_does_not_hide_a_false_one_of_the_same_source() {
+        var reports = List.of(
+                new Report(Source.LIST, Optional.empty(), 21, Set.of(), List.of()),
+                new Report(Source.LIST, Optional.empty(), 25, Set.of("disk_full"), List.of()));
+
+        assertThat(truthfulness("freeze-postmaster", Mode.ASYNC, true).untrue(reports))
+                .map(ViolationTest::countsAtAnyLoad)
+                .containsExactly(false, true);
     }
 
     @Test

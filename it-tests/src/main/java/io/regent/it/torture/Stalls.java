@@ -1,0 +1,59 @@
+package io.regent.it.torture;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * Records when members answered the torture's probes late or not at all. That is the evidence that an overloaded machine has stalled a member. A load
+ * average is none, because it does not say who had to wait, or for how long. All times are in seconds of the run.
+ */
+final class Stalls {
+
+    /** An agent that gets CPU time answers {@code GET /patroni} within milliseconds. */
+    private static final double SLOW = 1;
+
+    /** A time in which a member answered no probe. */
+    record Stall(String member, double began, double ended) {
+
+        double length() {
+            return ended - began;
+        }
+    }
+
+    private final List<Stall> stalls = new ArrayList<>();
+    private final Map<String, Double> unansweredSince = new HashMap<>();
+
+    /** Records one probe. Consecutive timeouts add up to one stall. A connection that is refused at once shows a dead agent, and no stall. */
+    synchronized void probed(String member, double due, double ended, boolean answered) {
+        double began = unansweredSince.getOrDefault(member, due);
+        unansweredSince.remove(member);
+        if (ended - due >= SLOW) {
+            stalls.add(new Stall(member, began, ended));
+            if (!answered) {
+                unansweredSince.put(member, began);
+            }
+        }
+    }
+
+    synchronized List<Stall> since(double time) {
+        return stalls.stream().filter(stall -> stall.ended() > time).toList();
+    }
+
+    /** The members that stalled for at least so many seconds, although no fault hit them. */
+    static Set<String> withoutFault(List<Stall> stalls, List<Hit> hits, double seconds) {
+        return stalls.stream()
+                .filter(stall -> stall.length() >= seconds)
+                .map(Stall::member)
+                .filter(member -> hits.stream().noneMatch(hit -> hit.mayStall(member)))
+                .collect(Collectors.toSet());
+    }
+
+    /** Whether any member stalled although no fault hit it. */
+    static boolean anyWithoutFault(List<Stall> stalls, List<Hit> hits) {
+        return !withoutFault(stalls, hits, SLOW).isEmpty();
+    }
+}

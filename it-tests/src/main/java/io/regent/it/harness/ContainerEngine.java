@@ -1,7 +1,6 @@
 package io.regent.it.harness;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.ToolCache;
 import java.io.BufferedReader;
@@ -28,7 +27,6 @@ public final class ContainerEngine implements AutoCloseable {
      */
     private static final String GROUND = """
             project=$1 bases=$2 socket=$3
-            for program in podman runc iptables; do command -V $program >&2 || exit; done
             mount -t tmpfs -o mode=755 tmpfs /run && mkdir /run/tmp && ip link set lo up || exit
             cat >/run/containers.conf <<CONF
             [containers]
@@ -81,9 +79,13 @@ public final class ContainerEngine implements AutoCloseable {
     /**
      * Builds the image from the distribution, and has Testcontainers find the engine.
      *
-     * @throws org.opentest4j.TestAbortedException when this machine cannot have one
+     * @throws AssertionError when this machine cannot have one
      */
     public static ContainerEngine start(Workspace workspace) {
+        Prerequisites.root("run a container engine");
+        Prerequisites.program("podman", "podman");
+        Prerequisites.program("runc", "runc");
+        Prerequisites.program("iptables", "iptables");
         // Testcontainers keeps to the first address that it finds.
         var socket = Path.of(
                 System.getProperty("java.io.tmpdir"),
@@ -112,8 +114,9 @@ public final class ContainerEngine implements AutoCloseable {
             var ground = builder.start();
             var engine = workspace.closing(new ContainerEngine(ground));
             var said = new BufferedReader(ground.inputReader());
-            assumeThat(said.readLine())
-                    .as("a container engine: " + Files.readString(log))
+            assertThat(said.readLine())
+                    .as("the container engine needs namespaces and mounts, which a container must be privileged for: "
+                            + Files.readString(log))
                     .isEqualTo("there");
             assertThat(said.readLine()).as(workspace.lastLines()).isEqualTo("built");
             System.setProperty("DOCKER_HOST", "unix://" + socket);

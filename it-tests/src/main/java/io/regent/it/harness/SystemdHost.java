@@ -1,6 +1,6 @@
 package io.regent.it.harness;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +27,6 @@ public final class SystemdHost implements AutoCloseable {
      * input open any more. The cgroups alone are the machine's, so the host has one with a name of its own.
      */
     private static final String GROUND = """
-            command -V systemd-nspawn >&2 || exit
             mount -t tmpfs -o mode=755 tmpfs /run || exit
             mount -t tmpfs -o mode=755 tmpfs /mnt && mkdir /mnt/upper /mnt/work /mnt/root || exit
             mount -t overlay -o "lowerdir=$1,upperdir=/mnt/upper,workdir=/mnt/work" overlay /mnt/root || exit
@@ -62,7 +61,7 @@ public final class SystemdHost implements AutoCloseable {
      * distribution is in {@code /opt/regent}.
      *
      * @param log gets what its services say
-     * @throws org.opentest4j.TestAbortedException when this machine cannot have one
+     * @throws AssertionError when this machine cannot have one
      */
     public static SystemdHost of(Path log) {
         String java = System.getProperty("java.home");
@@ -84,6 +83,8 @@ public final class SystemdHost implements AutoCloseable {
      * @param options of systemd-nspawn, for the host's name, network and shared folders
      */
     public static SystemdHost of(Path system, List<String> options, Path log) {
+        Prerequisites.root("boot a host with systemd");
+        Prerequisites.program("systemd-nspawn", "systemd-container");
         try {
             var ground = new ProcessBuilder(
                             "setsid",
@@ -99,8 +100,10 @@ public final class SystemdHost implements AutoCloseable {
                             system.toString())
                     .redirectError(Redirect.appendTo(log.toFile()))
                     .start();
-            assumeThat(ground.inputReader().readLine())
-                    .as("a host with systemd: " + Files.readString(log))
+            assertThat(ground.inputReader().readLine())
+                    .as(
+                            "a host with systemd needs namespaces, overlayfs and cgroup v2, which a container must be privileged for: "
+                                    + Files.readString(log))
                     .isEqualTo("there");
             var host = new SystemdHost(ground, options, log);
             host.write("/etc/systemd/journald.conf", "[Journal]\nStorage=volatile\n");
@@ -155,7 +158,7 @@ public final class SystemdHost implements AutoCloseable {
                 "systemd to listen",
                 BOOT,
                 () -> !started.isAlive() || run("systemctl", "show").code() == 0);
-        assumeThat(started.isAlive()).as("systemd-nspawn runs here, see " + log).isTrue();
+        assertThat(started.isAlive()).as("systemd-nspawn runs here, see " + log).isTrue();
         // Without a journal file journalctl exits, even with --follow.
         WaitFor.until("the journal", BOOT, () -> run("journalctl", "--sync").code() == 0);
         launch(inside("journalctl", "--follow", "--lines=all", "--output=short-precise"));

@@ -1,29 +1,28 @@
 package io.regent.it.torture;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
 import io.regent.postgres.PostgresVersions;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/**
- * A subscription and Debezium go through switchovers and power cuts of the default cluster. The properties {@code regent.consumers.rounds} and
- * {@code regent.consumers.seed} choose other rounds; a failure prints the seed and each round.
- */
+/** A subscription and Debezium go through switchovers and power cuts of the default cluster. */
 @FullRun.Only
 class ConsumersIT {
 
     @ParameterizedTest(name = "PostgreSQL {0}")
     @CsvSource({"18, 4", "15, 2"})
     void consumers_get_exactly_the_clusters_rows_or_a_finding_has_named_their_slots(int version, int rounds) {
-        assumeThat(PostgresVersions.present()).as("see .ci/postgres-versions").containsKey(version);
+        assertThat(PostgresVersions.present())
+                .withFailMessage("This test needs PostgreSQL %d. Unpack it: .ci/postgres-versions --servers", version)
+                .containsKey(version);
 
         TortureProcess.passes(
                 "ConsumersIT/" + version,
                 "--postgresql=" + version,
-                "--consumer-rounds=" + Integer.getInteger("regent.consumers.rounds", rounds),
-                "--seed=" + Long.getLong("regent.consumers.seed", 1),
+                "--consumer-rounds=" + rounds,
+                "--seed=1",
                 "--route=vip",
                 // other clusters share the machine
                 "--ttl=10");

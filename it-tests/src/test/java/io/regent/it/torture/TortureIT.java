@@ -1,10 +1,11 @@
 package io.regent.it.torture;
 
 import io.regent.FullRun;
+import io.regent.it.harness.Prerequisites;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** One round of {@code ./test torture} for each kind of settings. */
+/** Fixed rounds of the torture for each kind of settings. */
 class TortureIT {
 
     @Test
@@ -16,12 +17,14 @@ class TortureIT {
     @Test
     @FullRun.Only
     void a_cluster_with_the_defaults_of_patroni_on_etcd_keeps_its_invariants() {
+        Prerequisites.program("etcd", "etcd-server");
         torture("--settings=patroni", "--faults=power-cut:leader:0:10");
     }
 
     @Test
     @FullRun.Only
     void a_synchronous_cluster_on_etcd_keeps_its_invariants() {
+        Prerequisites.program("etcd", "etcd-server");
         torture(
                 "--settings=drawn",
                 "--store=etcd3",
@@ -35,7 +38,7 @@ class TortureIT {
     }
 
     private static void torture(String... options) {
-        // other clusters share the machine, so bounds are ignored
+        // A test asserts no speed. The safety invariants count all the same.
         var common = Stream.of("--minutes=0", "--seed=1", "--ignore-bounds");
         TortureProcess.passes(
                 "TortureIT", Stream.concat(common, Stream.of(options)).toArray(String[]::new));

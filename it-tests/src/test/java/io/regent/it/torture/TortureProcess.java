@@ -1,15 +1,15 @@
 package io.regent.it.torture;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.it.harness.Distribution;
+import io.regent.it.harness.Prerequisites;
 import io.regent.it.harness.Shell;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/** Runs {@code ./test torture} for a test. */
+/** Runs {@link Torture} for a test. */
 final class TortureProcess {
 
     /** What {@code .ci/isolated} ends with where nobody can make hosts; it says why. */
@@ -19,6 +19,14 @@ final class TortureProcess {
 
     /** @param logs a folder below {@code target/it} */
     static void passes(String logs, String... options) {
+        Prerequisites.root("make hosts of namespaces");
+        Prerequisites.program("ip", "iproute2");
+        Prerequisites.program("nft", "nftables");
+        Prerequisites.program("mkfs.ext4", "e2fsprogs");
+        Prerequisites.program("prometheus", "prometheus");
+        Prerequisites.program("haproxy", "haproxy");
+        Prerequisites.program("pgbouncer", "pgbouncer");
+        Prerequisites.program("openssl", "openssl");
         var top = Distribution.top();
         var command = new ArrayList<>(List.of(
                 "env",
@@ -35,7 +43,11 @@ final class TortureProcess {
 
         var torture = Shell.run(command, Map.of());
 
-        assumeThat(torture.code()).as(torture.output()).isNotEqualTo(NOT_HERE);
-        assertThat(torture.code()).as(torture.output()).isZero();
+        assertThat(torture.code())
+                .withFailMessage(
+                        "This test needs namespaces and a loop device. Run it on a virtual machine, or in a privileged container.%n%s",
+                        torture.output())
+                .isNotEqualTo(NOT_HERE);
+        assertThat(torture.code()).as("%s", torture.output()).isZero();
     }
 }

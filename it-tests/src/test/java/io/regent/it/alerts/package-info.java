@@ -1,4 +1,4 @@
-/** The sample of alert rules on a real cluster, with a fault for each. */
+/** The sample alert rules, against real clusters. */
 @NullMarked
 package io.regent.it.alerts;
 

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.regent.FreePorts;
 import io.regent.it.harness.AgentsStore;
-import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
@@ -31,21 +30,17 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.FutureTask;
-import java.util.regex.Pattern;
 
-/**
- * Entry point of {@code ./test alerts}: one cluster of two meets one fault after the other, while a real Prometheus judges the sample of alert
- * rules. Each alert is silent before its fault, and fires with it.
- */
-public final class AlertDrill {
+/** Causes one fault after the other in a cluster that a real Prometheus scrapes. An alert must fire with its fault, and not before. */
+final class AlertDrill {
 
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final String NO_WATCHDOG = "mode: 'off'";
 
-    /** They tell of what has happened, for longer than the drill takes. */
+    /** They report past events, for longer than the drill takes. */
     private static final Set<String> LINGERING = Set.of("RegentFailover", "RegentAgentRestarts");
 
-    private interface Deed {
+    private interface Fault {
 
         void happen() throws Exception;
     }
@@ -80,37 +75,24 @@ public final class AlertDrill {
         this.prometheus = Prometheus.start(workspace, cluster.nodes(), hurried(rules));
     }
 
-    /** The alerts that fired in a cluster on the embedded DCS. */
-    private static Set<String> faultsOfVoters(String rules) throws Exception {
-        try (var workspace = new Workspace(Distribution.top().resolve("target/alerts-embedded"))) {
-            var drill = new AlertDrill(workspace, rules, new AgentsStore(workspace, 3));
-            drill.awaitSilence();
-            drill.fires("RegentSurvivalGoalUnmet", () -> drill.cluster.configure("{\"survive\": \"site\"}"));
-            drill.cluster.configure("{\"survive\": null}");
-            drill.awaitSilence();
-            drill.fires("RegentVoterMissing", drill.cluster.replicas().getFirst()::killBoth);
-            return drill.seen;
-        }
+    /** Runs the faults that need the embedded DCS, and returns the alerts that fired. */
+    static Set<String> onEmbeddedDcs(Workspace workspace, String rules) throws Exception {
+        var drill = new AlertDrill(workspace, rules, new AgentsStore(workspace, 3));
+        drill.awaitSilence();
+        drill.fires("RegentSurvivalGoalUnmet", () -> drill.cluster.configure("{\"survive\": \"site\"}"));
+        drill.cluster.configure("{\"survive\": null}");
+        drill.awaitSilence();
+        drill.fires("RegentVoterMissing", drill.cluster.replicas().getFirst()::killBoth);
+        return drill.seen;
     }
 
-    /** Ends with an exception when an alert does not do what it should. */
-    public static void main(String[] arguments) throws Exception {
-        String rules = Files.readString(Prometheus.RULES);
-        try (var workspace = new Workspace(Distribution.top().resolve("target/alerts"))) {
-            var drill = new AlertDrill(workspace, rules);
-            drill.faultsOfRoutes();
-            drill.faultsOfServers();
-            drill.faultsOfHostsAndStore();
-            drill.seen.addAll(faultsOfVoters(rules));
-            assertThat(drill.seen)
-                    .as("every alert has its fault")
-                    .containsExactlyInAnyOrderElementsOf(Pattern.compile("alert: (\\w+)")
-                            .matcher(rules)
-                            .results()
-                            .map(alert -> alert.group(1))
-                            .toList());
-            System.out.println(drill.seen.size() + " passed, 0 failed, 0 skipped");
-        }
+    /** Runs all other faults on two members with etcd, and returns the alerts that fired. */
+    static Set<String> onEtcd(Workspace workspace, String rules) throws Exception {
+        var drill = new AlertDrill(workspace, rules);
+        drill.faultsOfRoutes();
+        drill.faultsOfServers();
+        drill.faultsOfHostsAndStore();
+        return drill.seen;
     }
 
     /** The rules with waits of three seconds, and with 30 MB for the two limits in bytes, which are the operator's to choose. */
@@ -291,11 +273,11 @@ public final class AlertDrill {
         Files.delete(link);
     }
 
-    private void fires(String alert, Deed fault) throws Exception {
+    private void fires(String alert, Fault fault) throws Exception {
         fire(Set.of(alert), fault);
     }
 
-    private void fire(Set<String> alerts, Deed fault) throws Exception {
+    private void fire(Set<String> alerts, Fault fault) throws Exception {
         assertThat(prometheus.firing()).as("before the fault").doesNotContainAnyElementsOf(alerts);
         fault.happen();
         for (String name : new TreeSet<>(alerts)) {

@@ -115,7 +115,11 @@ public final class Bench {
             return ScaleBench.measure();
         }
         if (List.of(arguments).contains(POOLER)) {
-            return Map.of(Product.REGENT.name(), List.of(PoolerBench.measure()));
+            return Map.of(
+                    Product.REGENT.name(),
+                    PoolerBench.measure(Arrays.stream(arguments)
+                            .filter(name -> !name.equals(POOLER))
+                            .toList()));
         }
         var results = new LinkedHashMap<String, List<Figure>>();
         if (List.of(arguments).contains(REQUESTS)) {

@@ -4,10 +4,13 @@ import io.regent.it.harness.Distribution;
 import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.Workspace;
+import io.regent.it.pooler.HandOver;
 import io.regent.it.pooler.PooledCluster;
+import io.regent.it.pooler.Series;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /** What a switchover is for a client that writes through a PgBouncer, which keeps it waiting and does not disconnect it. */
@@ -15,9 +18,51 @@ final class PoolerBench {
 
     private static final int SWITCHOVERS = 10;
 
+    private static final int IN_SERIES = 100;
+    private static final int BETWEEN_RESTARTS = 10;
+
     private PoolerBench() {}
 
-    static Figure measure() {
+    /** @param arguments nothing, or the number of switchovers in the series */
+    static List<Figure> measure(List<String> arguments) throws IOException {
+        String count = arguments.isEmpty() ? Integer.toString(IN_SERIES) : String.join(" ", arguments);
+        if (!count.matches("[1-9][0-9]{0,4}")) {
+            throw new Bench.WrongUsage("POOLER: '%s' is not allowed, the switchovers must be a whole number from 1 to 99999".formatted(count));
+        }
+        var figures = new ArrayList<>(List.of(oneClient()));
+        figures.addAll(series(Integer.parseInt(count)));
+        return figures;
+    }
+
+    /** Eight clients of pgbench write through both poolers. A failed or lost transaction ends the benchmark. */
+    private static List<Figure> series(int count) throws IOException {
+        System.err.printf("regent: %d switchovers under pgbench%n", count);
+        try (var workspace = new Workspace(Distribution.top().resolve("target/bench/switchovers"))) {
+            var series = Series.of(PooledCluster.start(workspace, SettingsOfCluster.QUICK), workspace, withRestarts(count));
+            if (!series.faults().isEmpty()) {
+                throw new IllegalStateException(String.join("\n", series.faults()));
+            }
+            List<Double> waits = series.waits().stream().map(wait -> wait.toNanos() / 1e6).toList();
+            return List.of(
+                    new Figure("series under pgbench: transactions, none failed or lost", "", (double) series.transactions()),
+                    new Figure("series under pgbench: longest wait, median switchover", "ms", Figure.median(waits)),
+                    new Figure("series under pgbench: longest wait", "ms", Collections.max(waits)));
+        }
+    }
+
+    /** After every tenth switchover, PostgreSQL or the agent is restarted in turn. */
+    private static List<HandOver> withRestarts(int switchovers) {
+        var steps = new ArrayList<HandOver>();
+        for (int number = 1; number <= switchovers; number++) {
+            steps.add(HandOver.SWITCHOVER);
+            if (number % BETWEEN_RESTARTS == 0) {
+                steps.add(number % (2 * BETWEEN_RESTARTS) == 0 ? HandOver.RESTART_OF_THE_AGENT : HandOver.RESTART_OF_THE_SERVER);
+            }
+        }
+        return steps;
+    }
+
+    private static Figure oneClient() {
         System.err.println("regent: switchover behind PgBouncer");
         try (var workspace = new Workspace(Distribution.top().resolve("target/bench/pgbouncer"))) {
             var cluster = PooledCluster.start(workspace, SettingsOfCluster.DEFAULTS);

@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.IntConsumer;
 
 /**
  * Planned hand-overs in a row, while clients write through both poolers.
@@ -24,13 +23,8 @@ public record Series(long transactions, List<String> faults, List<Duration> wait
 
     private record Moment(Instant began, Instant ended) {}
 
-    /**
-     * Runs them.
-     *
-     * @param done told the number of each when it is over
-     */
-    public static Series of(PooledCluster cluster, Workspace workspace, List<HandOver> wanted, IntConsumer done)
-            throws IOException {
+    /** Runs them. */
+    public static Series of(PooledCluster cluster, Workspace workspace, List<HandOver> wanted) throws IOException {
         long before = balance(cluster);
         var clients = cluster.poolers().stream()
                 .map(pooler -> new PooledClients(workspace, pooler, CLIENTS))
@@ -45,7 +39,6 @@ public record Series(long transactions, List<String> faults, List<Duration> wait
             if (answer.status() != 200) {
                 faults.add("%s %d: %s".formatted(kind, moments.size(), answer));
             }
-            done.accept(moments.size());
         }
         cluster.members().awaitSettled();
         var outcomes = new ArrayList<PooledClients.Outcome>();

@@ -1,4 +1,4 @@
-/** Roll-outs on real servers: {@code ./test rollouts}. */
+/** Rolling restarts and updates on real servers. */
 @NullMarked
 package io.regent.it.rollout;
 

@@ -2,6 +2,7 @@ package io.regent.it.pooler;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
@@ -16,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What {@code ./test switchovers} does at length. */
+/** Planned and interrupted switchovers behind two PgBouncers. {@code ./bench POOLER} runs a long series. */
 class PoolersIT {
 
     private static final Duration IN_THE_MIDDLE = Duration.ofMillis(300);
@@ -31,8 +32,7 @@ class PoolersIT {
         var series = Series.of(
                 cluster,
                 clusters.workspace(),
-                List.of(HandOver.SWITCHOVER, HandOver.RESTART_OF_THE_SERVER, HandOver.RESTART_OF_THE_AGENT),
-                _ -> {});
+                List.of(HandOver.SWITCHOVER, HandOver.RESTART_OF_THE_SERVER, HandOver.RESTART_OF_THE_AGENT));
 
         assertThat(series.faults()).isEmpty();
         assertThat(series.transactions()).isPositive();
@@ -44,11 +44,23 @@ class PoolersIT {
         a_change_of_the_databases_is_applied_by_a_reload(cluster);
     }
 
+    @Test
+    @FullRun.Only
+    void no_pooler_stays_paused_when_an_agent_is_killed_during_a_switchover() {
+        var cluster = PooledCluster.start(clusters.workspace(), SettingsOfCluster.QUICK);
+
+        for (Accident accident : List.of(Accident.AGENT_OF_THE_OLD_LEADER, Accident.AGENT_OF_THE_NEW_LEADER)) {
+            accident.happens(cluster, IN_THE_MIDDLE);
+
+            assertThat(cluster.poolers()).as("%s", accident).noneMatch(PgBouncer::isPaused);
+        }
+    }
+
     private void no_transaction_fails_with_several_processes_behind_one_port(PooledCluster cluster) throws IOException {
         cluster.poolers().getFirst().shareItsPort();
         cluster.awaitWritable();
 
-        var series = Series.of(cluster, clusters.workspace(), List.of(HandOver.SWITCHOVER), _ -> {});
+        var series = Series.of(cluster, clusters.workspace(), List.of(HandOver.SWITCHOVER));
 
         assertThat(series.faults()).isEmpty();
         assertThat(series.transactions()).isPositive();

@@ -1,11 +1,11 @@
 package io.regent.it.rollout;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
+import io.regent.it.harness.Prerequisites;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.SettingsOfCluster;
@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-/** What {@code ./test rollouts} does at length. */
+/** Rolling restarts and updates while a client writes. Each {@code synchronous_mode} has a test. */
 class RolloutIT {
 
     @RegisterExtension
@@ -24,7 +24,7 @@ class RolloutIT {
     @FullRun.Only
     void agents_are_replaced_and_the_console_lowers_a_limit_while_a_client_writes() throws Exception {
         var cluster = RolledCluster.withOlderAgents(clusters.workspace());
-        cluster.synchronous("on");
+        cluster.synchronous("quorum");
 
         try (var writer = Writer.start(cluster.members().nodes())) {
             cluster.agentsAreReplaced();
@@ -38,8 +38,49 @@ class RolloutIT {
 
     @Test
     @FullRun.Only
+    void an_asynchronous_cluster_raises_and_lowers_a_limit_without_losing_a_commit() throws Exception {
+        var cluster = RolledCluster.start(clusters.workspace());
+
+        try (var writer = Writer.start(cluster.members().nodes())) {
+            cluster.moreConnections();
+            cluster.fewerConnections();
+
+            writer.awaitProgress();
+            assertThat(writer.missingOn(cluster.members().awaitLeader())).isEmpty();
+        }
+    }
+
+    @Test
+    @FullRun.Only
+    void a_standby_cluster_lowers_a_limit_only_after_its_source_cluster() throws Exception {
+        var east = ProcessCluster.start(clusters.workspace(), SettingsOfCluster.QUICK, List.of(Product.REGENT));
+        var west = east.another(
+                clusters.workspace(),
+                "west",
+                SettingsOfCluster.QUICK.replicating(east.awaitLeader().postgresPort()),
+                2);
+        west.nodes().forEach(Node::startAgent);
+        west.awaitStandbyLeader();
+
+        try (var writer = Writer.start(east.nodes())) {
+            RolledCluster.rollout(west, "run", "-p", "max_connections=60").orFail();
+            RolledCluster.assertAll(west, "max_connections", "60");
+
+            var early = RolledCluster.rollout(west, "run", "-p", "max_connections=40", "--timeout", "30");
+            assertThat(early.output())
+                    .contains("The rolling restart has stopped", "lower it in the source cluster first");
+
+            RolledCluster.rollout(east, "run", "-p", "max_connections=40").orFail();
+            RolledCluster.rollout(west, "resume", "--timeout", "90").orFail();
+            RolledCluster.assertAll(west, "max_connections", "40");
+            writer.awaitProgress();
+        }
+    }
+
+    @Test
+    @FullRun.Only
     void a_patroni_member_takes_part_as_a_standby_and_as_the_primary() throws Exception {
-        assumeThat(Product.PATRONI.installed()).as("the package patroni").isTrue();
+        Prerequisites.patroni();
         var cluster = ProcessCluster.start(
                 clusters.workspace(), new SettingsOfCluster(120, 2, 5), List.of(Product.REGENT, Product.PATRONI));
         try (var writer = Writer.start(cluster.nodes())) {

@@ -1,4 +1,4 @@
-package io.regent.it.waits;
+package io.regent.it.replication;
 
 import io.regent.it.harness.Node;
 import io.regent.it.harness.PendingCommit;
@@ -13,7 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 
 /** The strict leader of two members, whose standby gets none of its commits any more, and takes over all the same in the end. */
-public final class StrandedLeader {
+final class StrandedLeader {
 
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
@@ -36,7 +36,7 @@ public final class StrandedLeader {
     }
 
     /** Makes the standby a synchronous one, and kills it. */
-    public static StrandedLeader of(Workspace workspace, ProcessCluster members) throws IOException {
+    static StrandedLeader of(Workspace workspace, ProcessCluster members) throws IOException {
         var stranded = new StrandedLeader(workspace, members);
         Path script = workspace.write(
                 "before-stop.sh",
@@ -56,12 +56,12 @@ public final class StrandedLeader {
         return stranded;
     }
 
-    public Node node() {
+    Node node() {
         return leader;
     }
 
     /** Sets {@code commit_wait_timeout}, and returns after a turn that began when it was set. */
-    public void timeout(int seconds) throws IOException {
+    void timeout(int seconds) throws IOException {
         members.configure("{\"regent\": {\"commit_wait_timeout\": %d}}".formatted(seconds));
         for (int turn = 0; turn < 2; turn++) {
             long before = lastContact();
@@ -74,17 +74,17 @@ public final class StrandedLeader {
     }
 
     /** A commit that is sent to the server itself. */
-    public PendingCommit send(String table) {
+    PendingCommit send(String table) {
         return PendingCommit.send(workspace, leader.postgresPort(), table);
     }
 
     /** Tells the agent to stop, and returns at once. */
-    public void stop() {
+    void stop() {
         leader.sendAgent(Pid.Signal.TERM);
     }
 
     /** The same with a {@code before_stop} that goes on until {@link #replace}; returns when that runs. */
-    public void stopSlowly() throws IOException {
+    void stopSlowly() throws IOException {
         Files.deleteIfExists(reached);
         Files.createFile(gate);
         stop();
@@ -92,7 +92,7 @@ public final class StrandedLeader {
     }
 
     /** Lets the agent end that was told to, and returns the standby when it has taken over. */
-    public Node replace() throws IOException {
+    Node replace() throws IOException {
         Files.deleteIfExists(gate);
         leader.exitCode();
         standby.startAgent();

@@ -4,12 +4,11 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 
 /** Somebody who has a part in a switchover is killed in the middle of it. */
-public enum Accident {
+enum Accident {
     AGENT_OF_THE_OLD_LEADER,
     AGENT_OF_THE_NEW_LEADER,
     POOLER;
@@ -17,12 +16,11 @@ public enum Accident {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
 
     /**
-     * Makes it happen, and brings the cluster back in order.
+     * Kills the process, waits until no pooler is paused, and restarts what was killed.
      *
      * @param after how long the switchover is under way by then
-     * @return how long clients of some pooler were held back, counted from the death
      */
-    public Duration happens(PooledCluster cluster, Duration after) {
+    void happens(PooledCluster cluster, Duration after) {
         cluster.members().awaitSettled();
         Node leader = cluster.members().awaitLeader();
         Node successor = cluster.members().replicas().getFirst();
@@ -40,16 +38,13 @@ public enum Accident {
             case AGENT_OF_THE_NEW_LEADER -> successor.killAgent();
             case POOLER -> pooler.kill();
         }
-        var death = Instant.now();
         switchover.join();
         WaitFor.until(
                 "the clients of every pooler to go on",
                 PATIENCE,
                 () -> cluster.poolers().stream().noneMatch(PgBouncer::isPaused));
-        var held = Duration.between(death, Instant.now());
         cluster.poolers().stream().filter(dead -> !dead.alive()).forEach(PgBouncer::start);
         cluster.members().startAgents();
         cluster.awaitWritable();
-        return held;
     }
 }

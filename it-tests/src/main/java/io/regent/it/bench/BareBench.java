@@ -4,6 +4,7 @@ import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.Workspace;
+import io.regent.it.harness.Writer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +22,7 @@ final class BareBench {
         var figures = new ArrayList<Figure>();
         try (var workspace = new Workspace(LOGS)) {
             var servers = new BareServers(workspace, setup);
-            try (var writer = new LibpqWriter(servers.ports(), Sql.PASSWORD)) {
+            try (var writer = LibpqSession.writer(servers.ports(), Sql.PASSWORD)) {
                 figures.add(
                         Figure.millis(ProductBench.SWITCHOVER, TIMES.switchovers(), () -> switchOver(servers, writer)));
                 figures.addAll(ProductBench.kills(Figure.repeated(TIMES.kills(), () -> {
@@ -39,7 +40,7 @@ final class BareBench {
         }
         try (var workspace = new Workspace(LOGS.resolve("disk"), ProductBench.DISK)) {
             var servers = new BareServers(workspace, setup);
-            try (var writer = new LibpqWriter(servers.ports(), Sql.PASSWORD)) {
+            try (var writer = LibpqSession.writer(servers.ports(), Sql.PASSWORD)) {
                 figures.add(
                         Figure.millis(ProductBench.ON_DISK, TIMES.switchovers(), () -> switchOver(servers, writer)));
             }
@@ -47,7 +48,7 @@ final class BareBench {
         return figures;
     }
 
-    private static double switchOver(BareServers servers, LibpqWriter writer) {
+    private static double switchOver(BareServers servers, Writer writer) {
         double millis = writer.during(servers::switchOver).millis();
         servers.rejoin();
         return millis;

@@ -8,6 +8,7 @@ import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
+import io.regent.it.harness.Writer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.sql.Connection;
@@ -130,10 +131,10 @@ final class LargeBench {
                 Files.readString(workspace.path(leader.name()).resolve("secrets/replication"))
                         .strip());
         double byHand = manual.seconds();
-        try (var writer =
-                new LibpqWriter(cluster.nodes().stream().map(Node::postgresPort).toList(), Sql.PASSWORD)) {
+        try (var writer = LibpqSession.writer(
+                cluster.nodes().stream().map(Node::postgresPort).toList(), Sql.PASSWORD)) {
             long began = System.nanoTime();
-            LibpqWriter.Gap outage = writer.during(() -> UpgradeBench.upgrade(cluster));
+            Writer.Gap outage = writer.during(() -> UpgradeBench.upgrade(cluster));
             return List.of(
                     new Figure("major upgrade: by hand", "s", byHand),
                     new Figure("major upgrade: writes stopped for", "s", outage.millis() / 1e3),

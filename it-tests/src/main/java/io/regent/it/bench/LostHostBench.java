@@ -10,6 +10,7 @@ import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
+import io.regent.it.harness.Writer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,7 +46,7 @@ final class LostHostBench {
                     Collections.nCopies(IdleBench.MEMBERS, Product.REGENT));
             cluster.startAgents();
             var outages = new ArrayList<Double>();
-            try (var writer = new LibpqWriter(
+            try (var writer = LibpqSession.writer(
                     cluster.nodes().stream().map(Node::postgresPort).toList(), Sql.PASSWORD)) {
                 for (int loss = 0; loss < LOSSES; loss++) {
                     outages.add(outage(
@@ -87,7 +88,7 @@ final class LostHostBench {
         return over.multipliedBy(2L * part + 1).dividedBy(2L * LOSSES);
     }
 
-    private static double outage(ProcessCluster cluster, LibpqWriter writer, int ttl, Duration afterRenewal) {
+    private static double outage(ProcessCluster cluster, Writer writer, int ttl, Duration afterRenewal) {
         awaitShortLease(cluster, ttl);
         Node lost = cluster.awaitLeader();
         var gap = writer.during(() -> {

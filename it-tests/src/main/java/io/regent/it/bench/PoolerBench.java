@@ -27,7 +27,9 @@ final class PoolerBench {
     static List<Figure> measure(List<String> arguments) throws IOException {
         String count = arguments.isEmpty() ? Integer.toString(IN_SERIES) : String.join(" ", arguments);
         if (!count.matches("[1-9][0-9]{0,4}")) {
-            throw new Bench.WrongUsage("POOLER: '%s' is not allowed, the switchovers must be a whole number from 1 to 99999".formatted(count));
+            throw new Bench.WrongUsage(
+                    "POOLER: '%s' is not allowed, the switchovers must be a whole number from 1 to 99999"
+                            .formatted(count));
         }
         var figures = new ArrayList<>(List.of(oneClient()));
         figures.addAll(series(Integer.parseInt(count)));
@@ -38,13 +40,16 @@ final class PoolerBench {
     private static List<Figure> series(int count) throws IOException {
         System.err.printf("regent: %d switchovers under pgbench%n", count);
         try (var workspace = new Workspace(Distribution.top().resolve("target/bench/switchovers"))) {
-            var series = Series.of(PooledCluster.start(workspace, SettingsOfCluster.QUICK), workspace, withRestarts(count));
+            var series =
+                    Series.of(PooledCluster.start(workspace, SettingsOfCluster.QUICK), workspace, withRestarts(count));
             if (!series.faults().isEmpty()) {
                 throw new IllegalStateException(String.join("\n", series.faults()));
             }
-            List<Double> waits = series.waits().stream().map(wait -> wait.toNanos() / 1e6).toList();
+            List<Double> waits =
+                    series.waits().stream().map(wait -> wait.toNanos() / 1e6).toList();
             return List.of(
-                    new Figure("series under pgbench: transactions, none failed or lost", "", (double) series.transactions()),
+                    new Figure("series under pgbench: transactions, none failed or lost", "", (double)
+                            series.transactions()),
                     new Figure("series under pgbench: longest wait, median switchover", "ms", Figure.median(waits)),
                     new Figure("series under pgbench: longest wait", "ms", Collections.max(waits)));
         }
@@ -56,7 +61,10 @@ final class PoolerBench {
         for (int number = 1; number <= switchovers; number++) {
             steps.add(HandOver.SWITCHOVER);
             if (number % BETWEEN_RESTARTS == 0) {
-                steps.add(number % (2 * BETWEEN_RESTARTS) == 0 ? HandOver.RESTART_OF_THE_AGENT : HandOver.RESTART_OF_THE_SERVER);
+                steps.add(
+                        number % (2 * BETWEEN_RESTARTS) == 0
+                                ? HandOver.RESTART_OF_THE_AGENT
+                                : HandOver.RESTART_OF_THE_SERVER);
             }
         }
         return steps;
@@ -68,7 +76,7 @@ final class PoolerBench {
             var cluster = PooledCluster.start(workspace, SettingsOfCluster.DEFAULTS);
             var times = new ArrayList<Double>();
             try (var writer =
-                    new LibpqWriter(List.of(cluster.poolers().getFirst().port()), Sql.PASSWORD)) {
+                    LibpqSession.writer(List.of(cluster.poolers().getFirst().port()), Sql.PASSWORD)) {
                 for (int number = 0; number < SWITCHOVERS; number++) {
                     cluster.members().awaitSettled();
                     times.add(writer.during(() -> switchOver(cluster)).millis());

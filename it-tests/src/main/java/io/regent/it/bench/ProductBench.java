@@ -9,6 +9,7 @@ import io.regent.it.harness.Product;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.Workspace;
+import io.regent.it.harness.Writer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -132,8 +133,8 @@ final class ProductBench implements AutoCloseable {
         workspace.close();
     }
 
-    private static LibpqWriter writer(ProcessCluster processCluster) {
-        return new LibpqWriter(
+    private static Writer writer(ProcessCluster processCluster) {
+        return LibpqSession.writer(
                 processCluster.nodes().stream().map(Node::postgresPort).toList(), Sql.PASSWORD);
     }
 
@@ -226,7 +227,7 @@ final class ProductBench implements AutoCloseable {
         settle(processCluster);
     }
 
-    private void switchovers(ProcessCluster processCluster, LibpqWriter writer, String row) {
+    private void switchovers(ProcessCluster processCluster, Writer writer, String row) {
         progress("switchover");
         var steps = new LinkedHashMap<String, List<Double>>();
         figure(row, "ms", median(times.switchovers(), () -> {
@@ -259,7 +260,7 @@ final class ProductBench implements AutoCloseable {
         processCluster.awaitLeader(candidate);
     }
 
-    private void switchoversUnderLoad(ProcessCluster processCluster, LibpqWriter writer) {
+    private void switchoversUnderLoad(ProcessCluster processCluster, Writer writer) {
         progress("switchover under pgbench");
         settle(processCluster);
         Pgbench.fill(processCluster.awaitLeader().postgresPort());
@@ -275,7 +276,7 @@ final class ProductBench implements AutoCloseable {
     }
 
     /** Each agent is started again, as by {@code systemctl restart}: the embedded DCS needs its vote. */
-    private void stops(ProcessCluster processCluster, LibpqWriter writer) {
+    private void stops(ProcessCluster processCluster, Writer writer) {
         progress("stop of the leader's agent");
         figure("leader's agent stopped by SIGTERM: writes stopped for", "ms", median(times.stops(), () -> {
             settle(processCluster);
@@ -291,7 +292,7 @@ final class ProductBench implements AutoCloseable {
     }
 
     /** Without a budget of crashes, over which another member would lead. */
-    private void kills(ProcessCluster processCluster, LibpqWriter writer) throws IOException {
+    private void kills(ProcessCluster processCluster, Writer writer) throws IOException {
         progress("a row of kills");
         processCluster.configure("{\"regent\":{\"crash_budget\":0}}");
         settle(processCluster);
@@ -308,7 +309,7 @@ final class ProductBench implements AutoCloseable {
                 new Figure("server killed again and again, started in place: longest", "ms", Collections.max(millis)));
     }
 
-    private void failovers(LibpqWriter writer, String what, int repetitions, Consumer<Node> accident) {
+    private void failovers(Writer writer, String what, int repetitions, Consumer<Node> accident) {
         progress(what);
         var following = new ArrayList<Double>();
         figure(what + ": writes stopped for", "ms", median(repetitions, () -> {

@@ -18,7 +18,7 @@ final class RepmgrBench {
         var times = new ArrayList<Double>();
         try (var workspace = new Workspace(Distribution.top().resolve("target/bench/repmgr"))) {
             var pair = new RepmgrPair(workspace);
-            try (var writer = new LibpqWriter(pair.ports(), "none")) {
+            try (var writer = LibpqSession.writer(pair.ports(), "none")) {
                 for (int i = 0; i < SWITCHOVERS; i++) {
                     times.add(writer.during(pair::switchOver).millis());
                 }

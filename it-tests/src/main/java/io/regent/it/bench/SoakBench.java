@@ -46,7 +46,7 @@ final class SoakBench {
             ProcessCluster cluster = setup.start(workspace, Product.REGENT);
             Child haproxy = workspace.closing(haproxy(workspace, cluster));
             Node watched = cluster.awaitLeader();
-            try (var writer = new LibpqWriter(
+            try (var writer = LibpqSession.writer(
                     cluster.nodes().stream().map(Node::postgresPort).toList(), Sql.PASSWORD)) {
                 for (int minute = 1; minute <= minutes; minute++) {
                     long end = System.nanoTime() + Duration.ofMinutes(1).toNanos();

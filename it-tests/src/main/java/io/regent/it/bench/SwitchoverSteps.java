@@ -1,6 +1,7 @@
 package io.regent.it.bench;
 
 import io.regent.it.harness.Node;
+import io.regent.it.harness.Writer;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -22,17 +23,17 @@ final class SwitchoverSteps {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss.SSS");
     private static final int TIME_LENGTH = "2026-01-01 00:00:00.000".length();
 
-    private final LibpqWriter.Gap gap;
+    private final Writer.Gap gap;
     private final Map<String, Duration> steps = new LinkedHashMap<>();
     private Instant reached;
 
-    private SwitchoverSteps(LibpqWriter.Gap gap) {
+    private SwitchoverSteps(Writer.Gap gap) {
         this.gap = gap;
         this.reached = gap.began();
     }
 
     /** The steps in their order; all of them together are the gap. */
-    static Map<String, Duration> of(LibpqWriter.Gap gap, Node former, Node candidate) {
+    static Map<String, Duration> of(Writer.Gap gap, Node former, Node candidate) {
         var steps = new SwitchoverSteps(gap);
         steps.until("sessions ended", server(former), "LOG:  shutting down");
         steps.until(

@@ -1,18 +1,20 @@
 package io.regent.it.harness;
 
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /**
- * A client that inserts numbered rows, one commit each, into whichever node accepts writes, and remembers what was
- * acknowledged and how long it ever had to wait between two acknowledgements.
+ * The client of all harnesses. It commits numbered rows one by one, and reconnects after a failure. It records which rows were acknowledged, and the
+ * longest time between two acknowledgements. By default it inserts into the table {@code written} through JDBC; a {@link Session} can commit otherwise.
  */
 public final class Writer implements AutoCloseable {
 
@@ -21,23 +23,60 @@ public final class Writer implements AutoCloseable {
         Connection open() throws SQLException;
     }
 
-    private final Duration betweenRows;
-    private final Duration betweenAttempts;
-    private final Connector primary;
-    private final Thread thread = new Thread(this::run, "writer");
-    private final Set<Long> acknowledged = new ConcurrentSkipListSet<>();
-    private final Set<String> failures = new ConcurrentSkipListSet<>();
-    private volatile boolean stopped;
-    private volatile long lastAcknowledgement = System.nanoTime();
-    private volatile long longestWait;
-
-    private Writer(Connector primary, Duration betweenRows, Duration betweenAttempts) {
-        this.betweenRows = betweenRows;
-        this.betweenAttempts = betweenAttempts;
-        this.primary = primary;
+    /** Opens a session on a server that accepts writes. Only the writer's thread calls it. */
+    public interface Sessions {
+        Session open() throws SQLException;
     }
 
-    /** Returns when the first row is acknowledged. */
+    /** One connection, through any driver. */
+    public interface Session extends AutoCloseable {
+
+        /** Returns when the server has acknowledged the commit. */
+        void commit(long row) throws SQLException;
+
+        /** The number to begin with, where an earlier writer has used some. */
+        default long firstRow() throws SQLException {
+            return 1;
+        }
+
+        /** Whether the writer should reconnect although nothing has failed. */
+        default boolean isOver() {
+            return false;
+        }
+
+        @Override
+        void close() throws SQLException;
+    }
+
+    /** A time without a commit, from the last acknowledgement before it to the first one after it. */
+    public record Gap(Instant began, Instant ended) {
+
+        public Duration length() {
+            return Duration.between(began, ended);
+        }
+
+        public double millis() {
+            return length().toNanos() / 1e6;
+        }
+    }
+
+    private final Sessions sessions;
+    private final Duration betweenRows;
+    private final Duration betweenAttempts;
+    private final Thread thread = Thread.ofPlatform().name("writer").daemon().unstarted(this::run);
+    private final BitSet acknowledged = new BitSet();
+    private final Set<String> failures = new ConcurrentSkipListSet<>();
+    private volatile boolean stopped;
+    private long lastAcknowledgement = System.nanoTime();
+    private Gap longest = endingNow(0);
+
+    private Writer(Sessions sessions, Duration betweenRows, Duration betweenAttempts) {
+        this.sessions = sessions;
+        this.betweenRows = betweenRows;
+        this.betweenAttempts = betweenAttempts;
+    }
+
+    /** Returns when the first rows are acknowledged. */
     public static Writer start(List<Node> nodes) {
         List<Node> known = List.copyOf(nodes);
         return start(() -> Sql.connectToPrimary(known));
@@ -48,23 +87,28 @@ public final class Writer implements AutoCloseable {
     }
 
     public static Writer start(Connector primary, Duration betweenRows, Duration betweenAttempts) {
-        var writer = new Writer(primary, betweenRows, betweenAttempts);
-        writer.thread.setDaemon(true);
-        writer.thread.start();
+        var writer = inBackground(() -> new JdbcSession(primary.open()), betweenRows, betweenAttempts);
         writer.awaitProgress();
         writer.forgetWaits();
         writer.failures.clear();
         return writer;
     }
 
+    /** Starts a writer with other sessions than the default ones, and returns at once. */
+    public static Writer inBackground(Sessions sessions, Duration betweenRows, Duration betweenAttempts) {
+        var writer = new Writer(sessions, betweenRows, betweenAttempts);
+        writer.thread.start();
+        return writer;
+    }
+
     /** Rows acknowledged so far. */
-    public int count() {
-        return acknowledged.size();
+    public synchronized int count() {
+        return acknowledged.cardinality();
     }
 
     /** The numbers of these rows. */
-    public Set<Long> acknowledged() {
-        return new TreeSet<>(acknowledged);
+    public synchronized Set<Long> acknowledged() {
+        return acknowledged.stream().asLongStream().boxed().collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The errors of transactions and connections since {@code start} has returned. */
@@ -72,13 +116,24 @@ public final class Writer implements AutoCloseable {
         return new TreeSet<>(failures);
     }
 
-    /** The longest time between two acknowledgements since the last call of {@link #forgetWaits}. */
-    public Duration longestOutage() {
-        return Duration.ofNanos(Math.max(longestWait, System.nanoTime() - lastAcknowledgement));
+    /** The longest time without a commit since the last call of {@link #forgetWaits}. An outage that is not over counts. */
+    public synchronized Duration longestOutage() {
+        return Duration.ofNanos(Math.max(longest.length().toNanos(), System.nanoTime() - lastAcknowledgement));
     }
 
-    public void forgetWaits() {
-        longestWait = 0;
+    public synchronized void forgetWaits() {
+        longest = endingNow(0);
+    }
+
+    /** Runs the work, waits for commits after it, and returns the longest gap meanwhile. */
+    public Gap during(Runnable work) {
+        awaitProgress();
+        forgetWaits();
+        work.run();
+        awaitProgress();
+        synchronized (this) {
+            return longest;
+        }
     }
 
     /** Returns when rows are being acknowledged again. */
@@ -96,13 +151,21 @@ public final class Writer implements AutoCloseable {
     }
 
     public Set<Long> missingOn(Connector server) throws SQLException {
-        var expected = new TreeSet<>(acknowledged);
-        try (var connection = server.open()) {
-            Sql.query(connection, "SELECT n FROM written").forEach(row -> expected.remove(Long.valueOf(row)));
-        }
+        Set<Long> expected = acknowledged();
+        expected.removeAll(rowsOn(server));
         return expected;
     }
 
+    /** The rows in a server's table {@code written}. */
+    public static Set<Long> rowsOn(Connector server) throws SQLException {
+        try (var connection = server.open()) {
+            return Sql.query(connection, "SELECT n FROM written").stream()
+                    .map(Long::valueOf)
+                    .collect(Collectors.toCollection(TreeSet::new));
+        }
+    }
+
+    /** Returns when the commit that is under way has ended. */
     @Override
     public void close() {
         stopped = true;
@@ -113,39 +176,34 @@ public final class Writer implements AutoCloseable {
     private void run() {
         long next = 0;
         while (!stopped) {
-            try (var connection = primary.open();
-                    var insert = prepared(connection)) {
-                next = next == 0 ? firstVacant(connection) : next;
-                while (!stopped) {
-                    insert.setLong(1, next++);
-                    insert.executeUpdate();
-                    acknowledge(next - 1);
+            try (var session = sessions.open()) {
+                next = next == 0 ? session.firstRow() : next;
+                while (!stopped && !session.isOver()) {
+                    // A row whose commit fails may exist all the same, so its number is not used again.
+                    long row = next++;
+                    session.commit(row);
+                    acknowledge(row);
                     LockSupport.parkNanos(betweenRows.toNanos());
                 }
             } catch (SQLException outage) {
                 failures.add(outage.toString());
-                // a row in doubt is not written again: it may be there, and nobody was promised anything
                 LockSupport.parkNanos(betweenAttempts.toNanos());
             }
         }
     }
 
-    private void acknowledge(long row) {
+    private synchronized void acknowledge(long row) {
         long now = System.nanoTime();
-        longestWait = Math.max(longestWait, now - lastAcknowledgement);
+        if (now - lastAcknowledgement > longest.length().toNanos()) {
+            longest = endingNow(now - lastAcknowledgement);
+        }
         lastAcknowledgement = now;
-        acknowledged.add(row);
+        acknowledged.set(Math.toIntExact(row));
     }
 
-    /** An earlier writer has left its rows. */
-    private static long firstVacant(Connection connection) throws SQLException {
-        return Long.parseLong(Sql.query(connection, "SELECT coalesce(max(n), 0) + 1 FROM written")
-                .getFirst());
-    }
-
-    private static PreparedStatement prepared(Connection connection) throws SQLException {
-        Sql.execute(
-                connection, "CREATE TABLE IF NOT EXISTS written (n bigint PRIMARY KEY, at timestamptz DEFAULT now())");
-        return connection.prepareStatement("INSERT INTO written (n) VALUES (?)");
+    /** The length comes from the monotonic clock. The instants are for comparing with logs. */
+    private static Gap endingNow(long nanos) {
+        var now = Instant.now();
+        return new Gap(now.minusNanos(nanos), now);
     }
 }

@@ -1,6 +1,5 @@
 package io.regent.it.life;
 
-import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
 import java.nio.file.Path;
@@ -92,7 +91,7 @@ final class Application implements AutoCloseable {
     void awaitLedgerOn(String server, Writer.Connector connector) {
         Set<Long> promised = acknowledged();
         WaitFor.until("all acknowledged commits on " + server, WaitFor.PATIENCE, () -> {
-            assertContains(rows(connector), promised, "missing rows");
+            assertContains(Writer.rowsOn(connector), promised, "missing rows");
             return true;
         });
     }
@@ -106,15 +105,8 @@ final class Application implements AutoCloseable {
     }
 
     Set<Long> rowsOfPrimary() {
-        return WaitFor.value("the primary's rows", WaitFor.PATIENCE, () -> Optional.of(rows(this::connectToPrimary)));
-    }
-
-    static Set<Long> rows(Writer.Connector server) throws SQLException {
-        try (var connection = server.open()) {
-            return Sql.query(connection, "SELECT n FROM written").stream()
-                    .map(Long::valueOf)
-                    .collect(Collectors.toCollection(TreeSet::new));
-        }
+        return WaitFor.value(
+                "the primary's rows", WaitFor.PATIENCE, () -> Optional.of(Writer.rowsOn(this::connectToPrimary)));
     }
 
     Connection connectToPrimary() throws SQLException {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
+import io.regent.it.harness.Writer;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
@@ -66,7 +67,7 @@ final class Checks {
 
     private void subscriber() throws SQLException {
         life.application.awaitLedgerOn("the subscriber", life.subscriber::connect);
-        Set<Long> received = Application.rows(life.subscriber::connect);
+        Set<Long> received = Writer.rowsOn(life.subscriber::connect);
         Application.assertContains(life.application.rowsOfPrimary(), received, "rows that only the subscriber has");
     }
 

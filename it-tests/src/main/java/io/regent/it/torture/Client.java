@@ -1,23 +1,24 @@
 package io.regent.it.torture;
 
+import io.regent.it.harness.Writer;
 import java.sql.Connection;
-import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 
-/** Inserts numbered rows into whichever host accepts writes. What it was not told of is in doubt, and is never sent again. */
+/** A {@link Writer} for the {@link Ledger}: it tries the hosts in random order, and records the server, timeline and LSN of each commit. */
 final class Client {
 
     /** In seconds: a server that stands still keeps its connections open. */
     private static final int PATIENCE = 6;
 
     private static final Duration BETWEEN_ATTEMPTS = Duration.ofMillis(100);
-    private static final Duration BETWEEN_ROWS = Duration.ofMillis(20);
+    private static final Duration BETWEEN_ROWS = Duration.ofMillis(30);
     /** In seconds; clients come and go. */
     private static final int CONNECTED_FOR = 5;
 
@@ -35,10 +36,8 @@ final class Client {
     private final Ledger ledger;
     private final RunLog log;
     private final Random chance;
-    private int number;
-    private volatile boolean silent;
-    private volatile boolean idle;
-    private volatile boolean ended;
+    private final Deque<Host> untried = new ArrayDeque<>();
+    private volatile long lastRow;
 
     Client(int name, List<Host> hosts, Ledger ledger, RunLog log) {
         this.name = name;
@@ -48,73 +47,75 @@ final class Client {
         chance = new Random(name);
     }
 
-    void start() {
-        Thread.ofPlatform().name("client-" + name).daemon().start(() -> {
-            while (!ended) {
-                idle = silent;
-                if (!silent) {
-                    findPrimary();
+    /** Returns at once. The rows continue after those of this client's previous writer. */
+    Writer start() {
+        return Writer.inBackground(this::open, BETWEEN_ROWS, BETWEEN_ATTEMPTS);
+    }
+
+    /** Each host has its turn, so that a former primary that hangs does not keep the client from the new one. */
+    private Writer.Session open() throws SQLException {
+        if (untried.isEmpty()) {
+            Collections.shuffle(hosts, chance);
+            untried.addAll(hosts);
+        }
+        while (true) {
+            try {
+                return new Recording(ServerConnections.connectForWrites(untried.remove(), PATIENCE));
+            } catch (SQLException refused) {
+                if (untried.isEmpty()) {
+                    throw refused;
                 }
-                LockSupport.parkNanos(BETWEEN_ATTEMPTS.toNanos());
-            }
-        });
-    }
-
-    /** Asks it to finish what it is at and to begin nothing; {@link #isIdle} says when that is done. */
-    void silence() {
-        silent = true;
-    }
-
-    void speak() {
-        idle = false;
-        silent = false;
-    }
-
-    boolean isIdle() {
-        return idle;
-    }
-
-    void end() {
-        ended = true;
-        silent = true;
-    }
-
-    private void findPrimary() {
-        Collections.shuffle(hosts, chance);
-        for (Host host : hosts) {
-            try (var connection = ServerConnections.connectForWrites(host, PATIENCE);
-                    var insert = connection.prepareStatement(INSERT)) {
-                write(connection, insert);
-                return;
-            } catch (SQLException outage) {
-                // the next host, or the same one again
             }
         }
     }
 
-    private void write(Connection connection, PreparedStatement insert) throws SQLException {
-        double until = log.now() + 1 + chance.nextInt(CONNECTED_FOR);
-        while (!silent && log.now() < until) {
-            number++;
-            insert.setInt(1, name);
-            insert.setInt(2, number);
-            double begun = log.now();
-            try (var answer = insert.executeQuery()) {
-                answer.next();
-                var reign = new Reign(answer.getInt(2), answer.getString(1));
-                // a warning says that the wait for a standby was broken off, and so promises nothing
-                if (insert.getWarnings() == null) {
-                    ledger.add(new Commit(
-                            new Row(name, number),
-                            reign,
-                            begun,
-                            log.now(),
-                            answer.getLong(3),
-                            Redundancy.awaited(answer.getString(4))));
+    private final class Recording implements Writer.Session {
+
+        private final Connection connection;
+        private final double until = log.now() + 1 + chance.nextInt(CONNECTED_FOR);
+
+        Recording(Connection connection) {
+            this.connection = connection;
+        }
+
+        @Override
+        public long firstRow() {
+            return lastRow + 1;
+        }
+
+        @Override
+        public void commit(long row) throws SQLException {
+            lastRow = row;
+            int number = Math.toIntExact(row);
+            try (var insert = connection.prepareStatement(INSERT)) {
+                insert.setInt(1, name);
+                insert.setInt(2, number);
+                double begun = log.now();
+                try (var answer = insert.executeQuery()) {
+                    answer.next();
+                    // A warning says that the wait for a standby was canceled, so the commit is not known to be
+                    // replicated.
+                    if (insert.getWarnings() == null) {
+                        ledger.add(new Commit(
+                                new Row(name, number),
+                                new Reign(answer.getInt(2), answer.getString(1)),
+                                begun,
+                                log.now(),
+                                answer.getLong(3),
+                                Redundancy.awaited(answer.getString(4))));
+                    }
                 }
             }
-            connection.clearWarnings();
-            LockSupport.parkNanos(BETWEEN_ROWS.toNanos() * (1 + chance.nextInt(2)));
+        }
+
+        @Override
+        public boolean isOver() {
+            return log.now() >= until;
+        }
+
+        @Override
+        public void close() throws SQLException {
+            connection.close();
         }
     }
 }

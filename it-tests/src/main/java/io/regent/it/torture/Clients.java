@@ -1,7 +1,6 @@
 package io.regent.it.torture;
 
-import io.regent.it.harness.WaitFor;
-import java.time.Duration;
+import io.regent.it.harness.Writer;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -9,11 +8,11 @@ import java.util.stream.IntStream;
 final class Clients {
 
     private static final int COUNT = 4;
-    private static final Duration TO_FINISH = Duration.ofSeconds(30);
 
     private final List<Client> all;
     private final Ledger ledger;
     private final RunLog log;
+    private List<Writer> writers = List.of();
 
     Clients(List<Host> hosts, Ledger ledger, RunLog log) {
         this.ledger = ledger;
@@ -25,21 +24,11 @@ final class Clients {
 
     void start() {
         ledger.forgetOutage(log.now());
-        all.forEach(Client::start);
+        writers = all.stream().map(Client::start).toList();
     }
 
     /** Returns when nobody writes any more. */
-    void silence() {
-        all.forEach(Client::silence);
-        WaitFor.until("the clients to finish", TO_FINISH, () -> all.stream().allMatch(Client::isIdle));
-    }
-
-    void speak() {
-        ledger.forgetOutage(log.now());
-        all.forEach(Client::speak);
-    }
-
-    void end() {
-        all.forEach(Client::end);
+    void stop() {
+        writers.forEach(Writer::close);
     }
 }

@@ -47,7 +47,7 @@ record ConsumerRound(TortureFault fault, Pace subscriber, Pace debezium, boolean
     }
 
     Pace paceOf(SlotConsumer consumer) {
-        return consumer instanceof Subscriber ? subscriber : debezium;
+        return consumer instanceof SubscriptionConsumer ? subscriber : debezium;
     }
 
     /** Returns when another member has acknowledged a commit. A host that has lost power is still off. */

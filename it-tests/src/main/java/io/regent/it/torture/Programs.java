@@ -58,7 +58,7 @@ record Programs(
             services.add(prometheus(gateway));
         }
         if (setup.hasSubscriber()) {
-            services.add(service(gateway, "subscriber", Subscriber.server(gateway, postgresql)));
+            services.add(service(gateway, "subscriber", SubscriptionConsumer.server(gateway, postgresql)));
         }
         return services;
     }

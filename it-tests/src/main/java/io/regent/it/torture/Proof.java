@@ -64,12 +64,12 @@ final class Proof {
     /** Call it before {@link #run}, which returns what it did not find. */
     void changeSubscriber(Consumers consumers, Host subscriber) throws SQLException {
         log.say("changing a row on the subscriber");
-        clients.silence();
+        clients.stop();
         ServerConnections.execute(
                 subscriber,
                 "UPDATE told SET number = -1 WHERE (client, number) = (SELECT client, number FROM told LIMIT 1)");
         var violations = consumers.compare(scene.leader(), List.of());
-        clients.speak();
+        clients.start();
         expect(violations, "lacks 1 rows", "a row that the subscriber lacks");
         expect(violations, "has 1 that the primary lacks", "a row that only the subscriber has");
     }
@@ -124,13 +124,13 @@ final class Proof {
 
     private void loseCommit() throws SQLException {
         log.say("deleting a row that a client was told of");
-        clients.silence();
+        clients.stop();
         var primary = scene.leader();
         ServerConnections.execute(
                 primary,
                 "DELETE FROM told WHERE client = 1 AND number = (SELECT max(number) FROM told WHERE client = 1)");
         comparison.compare(primary);
-        clients.speak();
+        clients.start();
         expect(comparison.lost() == 1, "a lost commit");
     }
 

@@ -1,14 +1,16 @@
 package io.regent.it.torture;
 
 import io.regent.it.harness.PostgresBinaries;
+import io.regent.it.harness.Writer;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 
-/** Commits through one route again and again with {@code psql}, and so with the real libpq, and measures how long it could not. */
+/** A {@link Writer} for one route. It runs {@code psql}, because the routes are documented for libpq, and a process can be killed when it hangs. */
 final class RouteClient {
 
     static final String TABLE = "CREATE TABLE by_route (route text, pad text DEFAULT repeat('x', 400))";
@@ -28,11 +30,10 @@ final class RouteClient {
     private final Route route;
     private final List<String> targets;
     private final RunLog log;
-    private double lastCommit = Double.NEGATIVE_INFINITY;
-    private double measuredFrom;
-    private double outage;
+    private Optional<Writer> writer = Optional.empty();
+    private volatile double lastCommit = Double.NEGATIVE_INFINITY;
+    private int failures;
     private String lastError = "";
-    private volatile boolean ended;
 
     RouteClient(Route route, List<String> targets, RunLog log) {
         this.route = route;
@@ -45,86 +46,99 @@ final class RouteClient {
     }
 
     void start() {
-        Thread.ofPlatform().name("client-" + route).daemon().start(() -> {
-            int failures = 0;
-            while (!ended) {
-                try {
-                    session(targets.get(failures % targets.size()));
-                } catch (IOException e) {
-                    failed(String.valueOf(e.getMessage()));
-                    failures++;
-                    LockSupport.parkNanos(BETWEEN_ATTEMPTS.toNanos());
-                }
-            }
-        });
-    }
-
-    private void session(String target) throws IOException {
-        String conninfo =
-                "%s user=postgres password=%s dbname=postgres application_name=%s target_session_attrs=read-write connect_timeout=%d"
-                        .formatted(target, MemberFile.PASSWORD, route, CONNECT_TIMEOUT);
-        var psql = new ProcessBuilder(
-                        PostgresBinaries.folder().resolve("psql").toString(), "-Xw", "-vON_ERROR_STOP=1", conninfo)
-                .redirectErrorStream(true)
-                .start();
-        try {
-            exchange(psql, "\\echo connected", "connected", ALL_HOSTS_TIMEOUT);
-            for (int commits = 0; commits < COMMITS_PER_SESSION && !ended; commits++) {
-                exchange(psql, "INSERT INTO by_route VALUES ('%s');".formatted(route), "INSERT 0 1", STATEMENT_TIMEOUT);
-                committed();
-                LockSupport.parkNanos(BETWEEN_COMMITS.toNanos());
-            }
-        } finally {
-            psql.destroyForcibly();
-        }
-    }
-
-    /** Any other answer ends the session, also the warning that a commit was not replicated. */
-    private static void exchange(Process psql, String command, String expected, int timeout) throws IOException {
-        var answered = new CompletableFuture<Boolean>();
-        var _ = answered.orTimeout(timeout, TimeUnit.SECONDS)
-                .exceptionally(_ -> psql.toHandle().destroyForcibly());
-        try {
-            psql.outputWriter().append(command).append('\n').flush();
-            String answer = psql.inputReader().readLine();
-            if (!expected.equals(answer)) {
-                throw new IOException(answer == null ? "timed out" : answer);
-            }
-        } finally {
-            answered.complete(true);
-        }
-    }
-
-    private synchronized void committed() {
-        outage = outage();
-        lastCommit = log.now();
-        lastError = "";
-    }
-
-    private synchronized void failed(String error) {
-        if (!ended && !error.equals(lastError)) {
-            log.detail("  through %s: %s".formatted(route, error));
-            lastError = error;
-        }
+        writer = Optional.of(Writer.inBackground(this::open, BETWEEN_COMMITS, BETWEEN_ATTEMPTS));
     }
 
     /** Measures the outage from now on. */
-    synchronized void reset() {
-        measuredFrom = log.now();
-        outage = 0;
+    void reset() {
+        writer.orElseThrow().forgetWaits();
     }
 
     /** In seconds of the run. */
-    synchronized double lastCommit() {
+    double lastCommit() {
         return lastCommit;
     }
 
     /** The longest time without a commit, in seconds; one that is not over counts. */
-    synchronized double outage() {
-        return Math.max(outage, log.now() - Math.max(lastCommit, measuredFrom));
+    double outage() {
+        return writer.orElseThrow().longestOutage().toNanos() / 1e9;
     }
 
-    void end() {
-        ended = true;
+    void stop() {
+        writer.ifPresent(Writer::close);
+    }
+
+    private Writer.Session open() throws SQLException {
+        String conninfo =
+                "%s user=postgres password=%s dbname=postgres application_name=%s target_session_attrs=read-write connect_timeout=%d"
+                        .formatted(targets.get(failures % targets.size()), MemberFile.PASSWORD, route, CONNECT_TIMEOUT);
+        try {
+            var session = new PsqlSession(new ProcessBuilder(
+                            PostgresBinaries.folder().resolve("psql").toString(), "-Xw", "-vON_ERROR_STOP=1", conninfo)
+                    .redirectErrorStream(true)
+                    .start());
+            session.exchange("\\echo connected", "connected", ALL_HOSTS_TIMEOUT);
+            return session;
+        } catch (IOException e) {
+            throw failed(e);
+        }
+    }
+
+    /** The next session begins with the next target. */
+    private SQLException failed(IOException cause) {
+        failures++;
+        String error = String.valueOf(cause.getMessage());
+        if (!error.equals(lastError)) {
+            log.detail("  through %s: %s".formatted(route, error));
+            lastError = error;
+        }
+        return new SQLException(error, cause);
+    }
+
+    private final class PsqlSession implements Writer.Session {
+
+        private final Process psql;
+        private int commits;
+
+        PsqlSession(Process psql) {
+            this.psql = psql;
+        }
+
+        @Override
+        public void commit(long row) throws SQLException {
+            exchange("INSERT INTO by_route VALUES ('%s');".formatted(route), "INSERT 0 1", STATEMENT_TIMEOUT);
+            commits++;
+            lastCommit = log.now();
+            lastError = "";
+        }
+
+        @Override
+        public boolean isOver() {
+            return commits >= COMMITS_PER_SESSION;
+        }
+
+        @Override
+        public void close() {
+            psql.destroyForcibly();
+        }
+
+        /** Any other answer ends the session, also the warning that a commit was not replicated. */
+        void exchange(String command, String expected, int timeout) throws SQLException {
+            var answered = new CompletableFuture<Boolean>();
+            var _ = answered.orTimeout(timeout, TimeUnit.SECONDS)
+                    .exceptionally(_ -> psql.toHandle().destroyForcibly());
+            try {
+                psql.outputWriter().append(command).append('\n').flush();
+                String answer = psql.inputReader().readLine();
+                if (!expected.equals(answer)) {
+                    throw new IOException(answer == null ? "timed out" : answer);
+                }
+            } catch (IOException e) {
+                close();
+                throw failed(e);
+            } finally {
+                answered.complete(true);
+            }
+        }
     }
 }

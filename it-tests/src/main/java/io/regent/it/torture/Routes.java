@@ -66,7 +66,7 @@ final class Routes {
                 .collect(Collectors.joining(", "));
     }
 
-    void end() {
-        clients.forEach(RouteClient::end);
+    void stop() {
+        clients.forEach(RouteClient::stop);
     }
 }

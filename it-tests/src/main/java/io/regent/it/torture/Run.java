@@ -21,6 +21,7 @@ final class Run implements AutoCloseable {
 
     /** In seconds: for so much longer it is seen whether a cluster that is late comes back at all. */
     private static final int PATIENCE = 120;
+
     private static final Duration FIRST_START = Duration.ofMinutes(4);
     /** The number of the host with HAProxy, Prometheus and the subscriber. */
     private static final int GATEWAY = 9;
@@ -120,7 +121,7 @@ final class Run implements AutoCloseable {
                         .getFirst());
         var subscribed = new Consumers(List.of(wanted), version, setup.mode(), scene, new SlotReports(scene, tls), log);
         consumers = Optional.of(subscribed);
-        ServerConnections.execute(scene.leader(), Subscriber.PUBLICATION);
+        ServerConnections.execute(scene.leader(), SubscriptionConsumer.PUBLICATION);
         subscribed.start();
         return subscribed;
     }
@@ -138,7 +139,7 @@ final class Run implements AutoCloseable {
      */
     void torture(Plan plan, Duration time, boolean goOn, boolean ignoreBounds) throws SQLException {
         if (setup.hasSubscriber()) {
-            subscribe(new Subscriber(gateway, members));
+            subscribe(new SubscriptionConsumer(gateway, members));
         }
         double end = log.now() + time.toSeconds();
         do {
@@ -152,7 +153,7 @@ final class Run implements AutoCloseable {
 
     /** These rounds with a subscriber and Debezium. The invariants during a fault are not observed. */
     void tortureConsumers(List<ConsumerRound> plan, boolean goOn) throws SQLException {
-        var both = subscribe(new Subscriber(gateway, members), new Debezium(gateway));
+        var both = subscribe(new SubscriptionConsumer(gateway, members), new Debezium(gateway));
         while (rounds < plan.size() && (goOn || verdict().good())) {
             var round = plan.get(rounds++);
             log.say("round %d: %s".formatted(rounds, round));
@@ -178,7 +179,7 @@ final class Run implements AutoCloseable {
     TortureVerdict prove() throws SQLException {
         var proof = new Proof(scene, clients, clusterHealth, comparison, addresses, routes, this::observe, log);
         if (setup.hasSubscriber()) {
-            proof.changeSubscriber(subscribe(new Subscriber(gateway, members)), gateway);
+            proof.changeSubscriber(subscribe(new SubscriptionConsumer(gateway, members)), gateway);
         }
         var unseen = proof.run(setup.mode());
         return new TortureVerdict(setup, 0, ledger.count(), 0, 0, 0, 0, unseen, 0);
@@ -214,7 +215,8 @@ final class Run implements AutoCloseable {
         double load = load();
         report(
                 prediction
-                        .flatMap(known -> known.untrue(scene.leader().toString(), log.now() - ledger.lastTold(), setup.ttl()))
+                        .flatMap(known ->
+                                known.untrue(scene.leader().toString(), log.now() - ledger.lastTold(), setup.ttl()))
                         .stream()
                         .toList(),
                 load,
@@ -290,7 +292,7 @@ final class Run implements AutoCloseable {
 
     /** A member may still be restarted by what an operator has asked for; then it is looked at again. */
     private void compare(Host seen, List<SlotConsumer> stayStopped) {
-        clients.silence();
+        clients.stop();
         var primary = Optional.of(seen);
         for (int attempt = 1; ; attempt++) {
             try {
@@ -308,7 +310,7 @@ final class Run implements AutoCloseable {
                 primary = clusterHealth.await(Double.NEGATIVE_INFINITY, LIMIT);
             }
         }
-        clients.speak();
+        clients.start();
     }
 
     private void findDoubleWriters() {
@@ -331,8 +333,8 @@ final class Run implements AutoCloseable {
     /** Ends everything. The logs stay. */
     @Override
     public void close() {
-        clients.end();
-        routes.end();
+        clients.stop();
+        routes.stop();
         consumers.ifPresent(Consumers::close);
         watch.close();
         scene.endpoints().close();

@@ -82,10 +82,10 @@ public final class ContainerEngine implements AutoCloseable {
      * @throws AssertionError when this machine cannot have one
      */
     public static ContainerEngine start(Workspace workspace) {
-        Prerequisites.root("run a container engine");
-        Prerequisites.program("podman", "podman");
-        Prerequisites.program("runc", "runc");
-        Prerequisites.program("iptables", "iptables");
+        Needs.root("run a container engine");
+        Needs.program("podman", "podman");
+        Needs.program("runc", "runc");
+        Needs.program("iptables", "iptables");
         // Testcontainers keeps to the first address that it finds.
         var socket = Path.of(
                 System.getProperty("java.io.tmpdir"),

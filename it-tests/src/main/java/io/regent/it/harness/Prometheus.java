@@ -54,7 +54,7 @@ public final class Prometheus {
     }
 
     private Prometheus run(Path configuration, int targets) {
-        Prerequisites.program("prometheus", "prometheus");
+        Needs.program("prometheus", "prometheus");
         workspace.closing(Child.start(
                 List.of(
                         "prometheus",

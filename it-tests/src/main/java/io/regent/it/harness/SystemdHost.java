@@ -83,8 +83,8 @@ public final class SystemdHost implements AutoCloseable {
      * @param options of systemd-nspawn, for the host's name, network and shared folders
      */
     public static SystemdHost of(Path system, List<String> options, Path log) {
-        Prerequisites.root("boot a host with systemd");
-        Prerequisites.program("systemd-nspawn", "systemd-container");
+        Needs.root("boot a host with systemd");
+        Needs.program("systemd-nspawn", "systemd-container");
         try {
             var ground = new ProcessBuilder(
                             "setsid",

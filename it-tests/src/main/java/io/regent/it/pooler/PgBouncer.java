@@ -2,8 +2,8 @@ package io.regent.it.pooler;
 
 import io.regent.FreePorts;
 import io.regent.it.harness.Child;
+import io.regent.it.harness.Needs;
 import io.regent.it.harness.Pid;
-import io.regent.it.harness.Prerequisites;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
@@ -64,7 +64,7 @@ public final class PgBouncer implements AutoCloseable {
     }
 
     void start() {
-        Prerequisites.program("pgbouncer", "pgbouncer");
+        Needs.program("pgbouncer", "pgbouncer");
         process = Child.start(List.of("pgbouncer", configuration.toString()), Map.of(), workspace.path("."), log());
     }
 

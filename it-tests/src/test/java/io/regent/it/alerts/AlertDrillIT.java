@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Distribution;
-import io.regent.it.harness.Prerequisites;
+import io.regent.it.harness.Needs;
 import io.regent.it.harness.Prometheus;
 import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Workspace;
@@ -24,9 +24,9 @@ class AlertDrillIT {
 
     @Test
     void every_alert_fires_for_its_fault() throws Exception {
-        Prerequisites.root("mount a small volume");
-        Prerequisites.program("etcd", "etcd-server");
-        Prerequisites.program("openssl", "openssl");
+        Needs.root("mount a small volume");
+        Needs.program("etcd", "etcd-server");
+        Needs.program("openssl", "openssl");
         String rules = Files.readString(Prometheus.RULES);
         var fired = new TreeSet<String>();
 

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
 import io.regent.ctl.InProcessRegentctl;
-import io.regent.it.Needs;
 import io.regent.it.harness.Clusters;
+import io.regent.it.harness.Needs;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;

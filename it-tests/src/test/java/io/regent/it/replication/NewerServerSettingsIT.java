@@ -4,8 +4,8 @@ import static io.regent.it.harness.WaitFor.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
-import io.regent.it.Needs;
 import io.regent.it.harness.Clusters;
+import io.regent.it.harness.Needs;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;

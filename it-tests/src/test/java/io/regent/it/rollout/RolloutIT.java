@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
+import io.regent.it.harness.Needs;
 import io.regent.it.harness.Node;
-import io.regent.it.harness.Prerequisites;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.SettingsOfCluster;
@@ -80,7 +80,7 @@ class RolloutIT {
     @Test
     @FullRun.Only
     void a_patroni_member_takes_part_as_a_standby_and_as_the_primary() throws Exception {
-        Prerequisites.patroni();
+        Needs.patroni();
         var cluster = ProcessCluster.start(
                 clusters.workspace(), new SettingsOfCluster(120, 2, 5), List.of(Product.REGENT, Product.PATRONI));
         try (var writer = Writer.start(cluster.nodes())) {

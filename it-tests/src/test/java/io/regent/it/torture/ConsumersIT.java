@@ -1,9 +1,7 @@
 package io.regent.it.torture;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.regent.FullRun;
-import io.regent.postgres.PostgresVersions;
+import io.regent.it.harness.Needs;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -14,9 +12,7 @@ class ConsumersIT {
     @ParameterizedTest(name = "PostgreSQL {0}")
     @CsvSource({"18, 4", "15, 2"})
     void consumers_get_exactly_the_clusters_rows_or_a_finding_has_named_their_slots(int version, int rounds) {
-        assertThat(PostgresVersions.present())
-                .withFailMessage("This test needs PostgreSQL %d. Unpack it: .ci/postgres-versions --servers", version)
-                .containsKey(version);
+        Needs.postgres(version);
 
         TortureProcess.passes(
                 "ConsumersIT/" + version,

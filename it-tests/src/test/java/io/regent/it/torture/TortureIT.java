@@ -1,7 +1,7 @@
 package io.regent.it.torture;
 
 import io.regent.FullRun;
-import io.regent.it.harness.Prerequisites;
+import io.regent.it.harness.Needs;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -17,14 +17,14 @@ class TortureIT {
     @Test
     @FullRun.Only
     void a_cluster_with_the_defaults_of_patroni_on_etcd_keeps_its_invariants() {
-        Prerequisites.program("etcd", "etcd-server");
+        Needs.program("etcd", "etcd-server");
         torture("--settings=patroni", "--faults=power-cut:leader:0:10");
     }
 
     @Test
     @FullRun.Only
     void a_synchronous_cluster_on_etcd_keeps_its_invariants() {
-        Prerequisites.program("etcd", "etcd-server");
+        Needs.program("etcd", "etcd-server");
         torture(
                 "--settings=drawn",
                 "--store=etcd3",

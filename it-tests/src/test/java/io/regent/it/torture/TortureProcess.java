@@ -3,8 +3,9 @@ package io.regent.it.torture;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.it.harness.Distribution;
-import io.regent.it.harness.Prerequisites;
+import io.regent.it.harness.Needs;
 import io.regent.it.harness.Shell;
+import io.regent.postgres.Prerequisite;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,14 +20,14 @@ final class TortureProcess {
 
     /** @param logs a folder below {@code target/it} */
     static void passes(String logs, String... options) {
-        Prerequisites.root("make hosts of namespaces");
-        Prerequisites.program("ip", "iproute2");
-        Prerequisites.program("nft", "nftables");
-        Prerequisites.program("mkfs.ext4", "e2fsprogs");
-        Prerequisites.program("prometheus", "prometheus");
-        Prerequisites.program("haproxy", "haproxy");
-        Prerequisites.program("pgbouncer", "pgbouncer");
-        Prerequisites.program("openssl", "openssl");
+        Needs.root("make hosts of namespaces");
+        Needs.program("ip", "iproute2");
+        Needs.program("nft", "nftables");
+        Needs.program("mkfs.ext4", "e2fsprogs");
+        Needs.program("prometheus", "prometheus");
+        Needs.program("haproxy", "haproxy");
+        Needs.program("pgbouncer", "pgbouncer");
+        Needs.program("openssl", "openssl");
         var top = Distribution.top();
         var command = new ArrayList<>(List.of(
                 "env",
@@ -43,11 +44,10 @@ final class TortureProcess {
 
         var torture = Shell.run(command, Map.of());
 
-        assertThat(torture.code())
-                .withFailMessage(
-                        "This test needs namespaces and a loop device. Run it on a virtual machine, or in a privileged container.%n%s",
-                        torture.output())
-                .isNotEqualTo(NOT_HERE);
+        Prerequisite.require(
+                torture.code() != NOT_HERE,
+                "namespaces and a loop device (%s)".formatted(torture.output().strip()),
+                "use a virtual machine or a privileged container");
         assertThat(torture.code()).as("%s", torture.output()).isZero();
     }
 }

@@ -1,0 +1,36 @@
+package io.regent.it.harness;
+
+import io.regent.postgres.PostgresVersions;
+import io.regent.postgres.Prerequisite;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+
+/** What several cluster tests need from the machine. A test fails without it. */
+public final class Needs {
+
+    private Needs() {}
+
+    /** @param purpose completes "root, to ..." */
+    public static void root(String purpose) {
+        Prerequisite.require("root".equals(System.getProperty("user.name")), "root, to " + purpose, "use sudo");
+    }
+
+    /** The program must be on the {@code PATH}. */
+    public static void program(String name, String debianPackage) {
+        String path = System.getenv().getOrDefault("PATH", "");
+        boolean present = Stream.of(path.split(":")).anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
+        Prerequisite.require(present, name + " on the PATH", "apt install " + debianPackage);
+    }
+
+    public static void patroni() {
+        Prerequisite.require(Product.PATRONI.installed(), "Patroni", "apt install patroni, then run .ci/patroni");
+    }
+
+    /** Returns the directory of its programs. */
+    public static Path postgres(int version) {
+        Prerequisite.require(
+                PostgresVersions.present().containsKey(version), "PostgreSQL " + version, "run .ci/postgres-versions");
+        return PostgresVersions.server(version);
+    }
+}

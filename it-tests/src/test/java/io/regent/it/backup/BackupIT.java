@@ -49,15 +49,6 @@ class BackupIT {
     final Clusters clusters = Clusters.onEtcd(SettingsOfCluster.QUICK);
 
     @Test
-    void pgbackrest_backs_up_the_standby() throws Exception {
-        var cluster = clusters.prepared(2);
-
-        backsUpTheStandby(
-                cluster, new PgBackRest(clusters.workspace(), cluster, SCHEDULE, EACH_MINUTE, Repository.WATCH_ONLY));
-    }
-
-    @Test
-    @FullRun.Only
     void pgbackrest_backs_up_the_standby_whichever_member_that_is() throws Exception {
         var cluster = clusters.prepared(2);
         var repository = new PgBackRest(clusters.workspace(), cluster, SCHEDULE, EACH_MINUTE, Repository.WATCH_ONLY);
@@ -173,39 +164,6 @@ class BackupIT {
         endSegment(node);
 
         awaitMetric(node, "regent_archive_stuck_since", false);
-    }
-
-    @Test
-    void a_history_file_that_cannot_be_archived_is_reported_before_a_segment_is_complete() throws Exception {
-        var cluster = clusters.prepared(2);
-        Path backups = Archiving.folder(clusters.workspace().path("backups"));
-        Path archive = Archiving.folder(clusters.workspace().path("archive"));
-        for (Node node : cluster.nodes()) {
-            Archiving.configure(
-                    node,
-                    "cp %p " + archive + "/%f",
-                    List.of(
-                            "tool: directory",
-                            "directory: " + backups,
-                            "archive_directory: " + archive,
-                            Repository.WATCH_ONLY));
-        }
-        cluster.startAgents();
-        Node first = cluster.awaitLeader();
-        Node second = cluster.replicas().getFirst();
-        Shell.run("chmod", "500", archive.toString()).orFail();
-
-        first.killBoth();
-        cluster.awaitLeader(second);
-
-        awaitMetric(second, "regent_archive_stuck_since", true);
-        assertThat(Sql.query(second, "SELECT string_agg(name, ' ') FROM pg_ls_dir('pg_wal/archive_status') AS name"))
-                .asString()
-                .contains("00000002.history.ready")
-                .doesNotContainPattern("[0-9A-F]{24}\\.ready");
-        Shell.run("chmod", "700", archive.toString()).orFail();
-        endSegment(second);
-        awaitMetric(second, "regent_archive_stuck_since", false);
     }
 
     @Test

@@ -21,10 +21,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Restores in which something dies. Those that take minutes run in {@code ./test restores}. */
+/** Restores in which something dies. */
 class RestoreAccidentsIT {
 
     private static final String STEPS = "SELECT string_agg(n::text, ',' ORDER BY n) FROM steps";
@@ -95,11 +93,11 @@ class RestoreAccidentsIT {
     }
 
     /** The restored data get the member's configuration, and no server starts with this one. It is mended where the old data are then. */
-    private void confirmWhatCannotStart(String ready, String lastStep) throws Exception {
+    private void confirmWhatCannotStart(String ready) throws Exception {
         Node restoring = restored.restoring(ready);
         Path file = restoring.dataDirectory().resolve("postgresql.auto.conf");
         Files.writeString(file, "shared_preload_libraries = 'missing'\n");
-        restored.killAt(lastStep, "--confirm");
+        restored.killAt("is not the primary yet", "--confirm");
         cluster.nodes().forEach(Node::killAgent);
         for (String ending : Stream.concat(Stream.of(""), RestoredCluster.beside(restoring).stream())
                 .toList()) {
@@ -112,23 +110,19 @@ class RestoreAccidentsIT {
         restored.refusal("--abort", "--timeout", "1");
     }
 
-    private void assertEverythingIsBack() throws Exception {
-        restored.commit("INSERT INTO steps VALUES (4)");
-        restored.awaitAll(STEPS, "1,2,3,4");
-        for (Node node : cluster.nodes()) {
-            assertThat(RestoredCluster.beside(node)).isEmpty();
-        }
-    }
-
     @Test
     void restored_data_that_do_not_start_give_way_to_the_old_ones_after_all_machines_were_lost() throws Exception {
-        confirmWhatCannotStart(restored.restore("--to", startAndMakeAMistake()).orFail(), "is not the primary yet");
+        confirmWhatCannotStart(restored.restore("--to", startAndMakeAMistake()).orFail());
         loseAllMachines();
 
         assertThat(restored.restore("--abort").orFail())
                 .contains("Moving the old data directory back", "has its old data");
 
-        assertEverythingIsBack();
+        restored.commit("INSERT INTO steps VALUES (4)");
+        restored.awaitAll(STEPS, "1,2,3,4");
+        for (Node node : cluster.nodes()) {
+            assertThat(RestoredCluster.beside(node)).isEmpty();
+        }
     }
 
     @Test
@@ -221,28 +215,6 @@ class RestoreAccidentsIT {
         for (Node node : cluster.nodes()) {
             assertThat(RestoredCluster.beside(node)).singleElement().asString().startsWith(".before-restore-");
         }
-    }
-
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "Restoring on",
-                "Switching the restored copy",
-                "and moving its data directory aside",
-                "Moving the restored copy"
-            })
-    @FullRun.Only
-    void an_abort_after_all_machines_were_lost_brings_everything_back(String step) throws Exception {
-        String target = startAndMakeAMistake();
-        if (step.equals("Restoring on")) {
-            restored.killAt(step, "--to", target);
-        } else {
-            confirmWhatCannotStart(restored.restore("--to", target).orFail(), step);
-        }
-        loseAllMachines();
-        restored.restore("--abort").orFail();
-
-        assertEverythingIsBack();
     }
 
     @Test

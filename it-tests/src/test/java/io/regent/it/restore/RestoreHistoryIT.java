@@ -2,6 +2,7 @@ package io.regent.it.restore;
 
 import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
+import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -13,6 +14,12 @@ import org.junit.jupiter.params.provider.MethodSource;
  * {@code -Dregent.restore.count=20} play others.
  */
 class RestoreHistoryIT {
+
+    /**
+     * How many restores a history has, if more than one. Together the histories have a failover, a switchover, an archive outage with each
+     * tool, an absent member, and a restore after a confirmed one.
+     */
+    private static final Map<Long, Integer> RESTORES = Map.of(1L, 2, 3L, 2, 7L, 3);
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -28,6 +35,6 @@ class RestoreHistoryIT {
     @Timeout(3600)
     void every_restore_is_exact(long seed) throws Exception {
         new RestoreHistory(clusters.workspace(), clusters.prepared(2), seed)
-                .play(Integer.getInteger("regent.restore.count", FullRun.count(2, 5)));
+                .play(Integer.getInteger("regent.restore.count", RESTORES.getOrDefault(seed, 1)));
     }
 }

@@ -80,7 +80,7 @@ class RestoreManualIT {
     private void follow(ProcessCluster cluster, RestoredCluster restored, Repository repository) throws Exception {
         Node former = cluster.awaitLeader();
         repository.open();
-        restored.fill(1);
+        restored.fill();
         restored.commit("CREATE TABLE orders AS SELECT generate_series(1, 100) AS n");
         repository.backUp();
         restored.writers();

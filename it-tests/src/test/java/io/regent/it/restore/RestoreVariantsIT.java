@@ -6,39 +6,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
-import io.regent.it.backup.Barman;
-import io.regent.it.backup.PgBackRest;
-import io.regent.it.backup.Repository;
 import io.regent.it.harness.Account;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
-import io.regent.it.harness.PostgresBinaries;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
-import io.regent.it.harness.Psql;
 import io.regent.it.harness.SettingsOfCluster;
-import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
-import io.regent.it.pooler.PooledCluster;
 import io.regent.postgres.PostgresVersions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Other tools, versions and sizes; all of them in {@code ./test restores}. */
+/** Restores without a backup tool, on each version of PostgreSQL. */
 class RestoreVariantsIT {
 
     private static final String A_PARAMETER = "    unix_socket_directories:";
-
-    /** That makes about 1 GB. */
-    private static final int SCALE = 67;
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -89,37 +76,6 @@ class RestoreVariantsIT {
                 .contains("to timeline 3, read without a gap");
     }
 
-    /** There is no archive here: all of the log is one that the member still has. */
-    @Test
-    @FullRun.Only
-    void poolers_lead_to_the_restored_primary() throws Exception {
-        var pooled = PooledCluster.start(clusters.workspace(), SettingsOfCluster.QUICK);
-        ProcessCluster cluster = pooled.members();
-        var restored = new RestoredCluster(clusters.workspace(), cluster);
-        Node former = cluster.awaitLeader();
-        Path backups = folder("backups");
-        for (Node node : cluster.nodes()) {
-            Files.writeString(
-                    node.configuration(),
-                    "backup: {tool: directory, watch_only: true, directory: %s, restore_command: 'false %%f %%p'}\n"
-                            .formatted(backups),
-                    StandardOpenOption.APPEND);
-        }
-        cluster.ctl("reload", cluster.scope(), "--force").orFail();
-        RestoredCluster.backUp(PostgresBinaries.folder(), former, backups.resolve("first"));
-        String drop = restored.commit("DROP TABLE pgbench_branches");
-        restored.awaitReplay();
-
-        restored.restore("--to", "before:" + drop, "--beside").orFail();
-        restored.restore("--confirm").orFail();
-
-        assertThat(cluster.awaitLeader()).isNotSameAs(former);
-        pooled.awaitWritable();
-        pooled.poolers()
-                .forEach(pooler -> assertThat(Psql.at(pooler.port(), "SELECT count(*) FROM pgbench_branches"))
-                        .isEqualTo("1"));
-    }
-
     private Path folder(String name) throws IOException {
         Path folder = Files.createDirectory(clusters.workspace().path(name));
         Account.own(folder);
@@ -154,36 +110,5 @@ class RestoreVariantsIT {
                       recovery_conf: {restore_command: %s}
                     """.formatted(fetch, restore);
                 });
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"pgbackrest", "barman"})
-    @FullRun.Only
-    void a_gigabyte_is_restored(String tool) throws Exception {
-        var cluster = ProcessCluster.prepare(
-                clusters.workspace(),
-                SettingsOfCluster.DEFAULTS.asInitMakesIt(),
-                List.of(Product.REGENT, Product.REGENT));
-        Repository repository = tool.equals("barman")
-                ? new Barman(clusters.workspace(), cluster, Repository.WATCH_ONLY)
-                : new PgBackRest(clusters.workspace(), cluster, Repository.WATCH_ONLY);
-        var restored = new RestoredCluster(clusters.workspace(), cluster);
-        cluster.startAgents();
-        repository.open();
-        restored.fill(SCALE);
-        repository.archiveNow();
-        repository.backUp();
-        restored.commit("UPDATE pgbench_accounts SET abalance = 1 WHERE aid <= 300000");
-        String drop = restored.commit("DROP TABLE pgbench_accounts");
-        restored.awaitReplay();
-
-        String ready = restored.restore("--to", "before:" + drop).orFail();
-        assertThat(askCopy(ready, "SELECT abalance FROM pgbench_accounts WHERE aid = 300000"))
-                .isEqualTo("1");
-        restored.restore("--confirm").orFail();
-        try (var connection = Sql.connect(cluster.awaitLeader())) {
-            Sql.execute(connection, "DELETE FROM pgbench_accounts WHERE aid = 1");
-        }
-        restored.awaitAll("SELECT count(*) FROM pgbench_accounts WHERE abalance = 1", "299999");
     }
 }

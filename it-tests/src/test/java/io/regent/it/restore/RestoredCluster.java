@@ -211,8 +211,8 @@ final class RestoredCluster {
     }
 
     /** Makes the tables of {@code pgbench}. */
-    void fill(int scale) {
-        Shell.runUnprivileged(pgbench("-i", "-q", "-s", Integer.toString(scale)), Map.of("PGPASSWORD", Sql.PASSWORD))
+    void fill() {
+        Shell.runUnprivileged(pgbench("-i", "-q"), Map.of("PGPASSWORD", Sql.PASSWORD))
                 .orFail();
     }
 

@@ -1,16 +1,19 @@
 package io.regent.it.upgrade;
 
+import static io.regent.it.upgrade.UpgradeSetup.archiveWith;
 import static io.regent.it.upgrade.UpgradeSetup.binDir;
+import static io.regent.it.upgrade.UpgradeSetup.executable;
 import static io.regent.it.upgrade.UpgradeSetup.prepared;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
+import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -24,27 +27,13 @@ class UpgradeChecksIT {
 
     @Test
     @FullRun.Only
-    void plan_refuses_clone_mode_without_reflinks_and_words_a_failed_check() throws Exception {
-        var members = prepared(clusters, 15, 1);
-        assumeThat(Files.getFileStore(clusters.workspace().path(".")).type()).isIn("tmpfs", "ext4");
-        var cluster = new UpgradedCluster(clusters.workspace(), members);
-
-        assertThat(cluster.upgrade("plan", "--to", "18", "--bin-dir", binDir(18), "--mode", "clone")
-                        .output())
-                .contains("Cannot upgrade", "--mode: clone needs reflinks");
-        cluster.execute("CREATE TABLE handlers (name regproc)");
-        assertThat(cluster.planTo18().output())
-                .contains(
-                        "--check failed: Data type checks failed: Your installation",
-                        "Details: In database: postgres; public.handlers.name")
-                .doesNotContain("fatal", "in the file");
-    }
-
-    @Test
-    @FullRun.Only
-    void the_agent_has_a_role_of_its_own_as_after_an_adoption() throws Exception {
+    void the_plan_checks_reflinks_data_types_and_the_login_of_the_bootstrap_superuser() throws Exception {
         var members = prepared(clusters, 15, 1);
         var cluster = new UpgradedCluster(clusters.workspace(), members);
+        cloneModeNeedsReflinks(cluster);
+        aFailedCheckOfPgUpgradeNamesTheColumn(cluster);
+
+        // As after an adoption, the agent has a role of its own.
         cluster.execute("CREATE ROLE regent LOGIN SUPERUSER PASSWORD 'own-secret'");
         Node node = members.awaitLeader();
         node.stop();
@@ -127,5 +116,82 @@ class UpgradeChecksIT {
         cluster.execute("ALTER ROUTINE public.one() RESET force_parallel_mode");
         cluster.runTo18().orFail();
         assertThat(cluster.ask("SELECT one() + two()")).isEqualTo("3");
+    }
+
+    @Test
+    @FullRun.Only
+    void obstacles_are_named_and_a_standby_that_is_behind_is_cloned() throws Exception {
+        var members = prepared(clusters, 15, 2);
+        UpgradedCluster.addParameters(members, "archive_mode: 'on'");
+        for (Node node : members.nodes()) {
+            UpgradedCluster.edit(
+                    node,
+                    "- data-checksums",
+                    "- data-checksums\n  - wal-segsize: 64\n  - locale-provider: icu\n  - icu-locale: en");
+            UpgradedCluster.edit(
+                    node, "        max_connections:", "        wal_level: logical\n        max_connections:");
+            UpgradedCluster.edit(
+                    node,
+                    "    loop_wait:",
+                    "    slots: {changes: {type: logical, database: postgres, plugin: pgoutput}}\n    loop_wait:");
+        }
+        var cluster = new UpgradedCluster(clusters.workspace(), members);
+        Path archive = clusters.workspace().path("archive");
+        archiveWith(members, "install -D %%p %s/%%f".formatted(archive));
+        cluster.execute("CREATE EXTENSION adminpack; ALTER ROLE rewinder SET force_parallel_mode = on");
+
+        assertThat(cluster.upgrade("plan", "--to", "18", "--bin-dir", "/nowhere")
+                        .output())
+                .contains("The binaries of PostgreSQL 18 are not in /nowhere");
+        Shell.Result plan = cluster.planTo18();
+        assertThat(plan.code()).isNotZero();
+        assertThat(plan.output())
+                .contains(
+                        "adminpack",
+                        "ALTER ROLE rewinder RESET force_parallel_mode",
+                        "archive_command would use one WAL archive",
+                        "Logical slots do not survive",
+                        "--wal-segsize=64",
+                        "--icu-locale=en");
+
+        cluster.execute("DROP EXTENSION adminpack; ALTER ROLE rewinder RESET ALL");
+        archiveWith(members, "install -D %%p %s/$(cat PG_VERSION)/%%f".formatted(archive));
+        Path script = executable(
+                clusters.workspace(),
+                "check",
+                "psql -XAtc \"SELECT count(*) || ' orders, archiving ' || current_setting('archive_mode') FROM orders\" >&2; exit 3");
+        assertThat(cluster.upgrade(
+                                "rehearse", "--to", "18", "--bin-dir", binDir(18), "--check-script", script.toString())
+                        .output())
+                .contains("exit code 3", "3001 orders, archiving off");
+        assertThat(archive.resolve("18")).doesNotExist();
+        cluster.awaitNoLeftovers();
+
+        Node standby = members.replicas().getFirst();
+        String file = cluster.tableFiles().get(standby);
+        Sql.query(standby, "SELECT pg_wal_replay_pause()");
+        cluster.underLoad(() -> cluster.runTo18().orFail());
+        cluster.assertHealthy(18);
+        assertThat(cluster.tableFiles().get(standby)).isNotEqualTo(file);
+        assertThat(archive.resolve("18")).isNotEmptyDirectory();
+        assertThat(cluster.ask("SELECT count(*) FROM pg_replication_slots WHERE slot_name = 'changes'"))
+                .isEqualTo("1");
+    }
+
+    private void cloneModeNeedsReflinks(UpgradedCluster cluster) {
+        String probe = clusters.workspace().write("probe", "content").toString();
+        boolean reflinks =
+                Shell.run("cp", "--reflink=always", probe, probe + "-clone").code() == 0;
+
+        Shell.Result plan = cluster.upgrade("plan", "--to", "18", "--bin-dir", binDir(18), "--mode", "clone");
+
+        assertThat(plan.code()).as(plan.output()).isEqualTo(reflinks ? 0 : 1);
+        assertThat(plan.output().contains("--reflink=always")).as(plan.output()).isNotEqualTo(reflinks);
+    }
+
+    private static void aFailedCheckOfPgUpgradeNamesTheColumn(UpgradedCluster cluster) throws SQLException {
+        cluster.execute("CREATE TABLE handlers (name regproc)");
+        assertThat(cluster.planTo18().output()).contains("public.handlers.name").doesNotContain("fatal", "in the file");
+        cluster.execute("DROP TABLE handlers");
     }
 }

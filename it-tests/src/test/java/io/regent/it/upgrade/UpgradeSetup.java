@@ -2,7 +2,9 @@ package io.regent.it.upgrade;
 
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.regent.ToolCache;
 import io.regent.ctl.InProcessRegentctl;
+import io.regent.it.backup.PgBackRest;
 import io.regent.it.backup.Repository;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
@@ -11,8 +13,12 @@ import io.regent.it.harness.Product;
 import io.regent.it.harness.SettingsOfCluster;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
+import io.regent.it.harness.Workspace;
 import io.regent.postgres.PostgresVersions;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
 
 /** The members that the tests of upgrades begin with. */
@@ -49,5 +55,19 @@ final class UpgradeSetup {
                     WaitFor.PATIENCE,
                     () -> Sql.query(node, "SHOW archive_command").contains(command));
         }
+    }
+
+    /** Only the newest release knows the newest PostgreSQL. */
+    static Repository newestPgBackRest(Workspace workspace, ProcessCluster members) {
+        return PgBackRest.watched(
+                workspace,
+                members,
+                ToolCache.folder("pgbackrest").resolve("bin/pgbackrest").toString(),
+                "");
+    }
+
+    static Path executable(Workspace workspace, String name, String commands) throws IOException {
+        return Files.setPosixFilePermissions(
+                workspace.write(name, "#!/bin/sh\n" + commands + "\n"), PosixFilePermissions.fromString("rwx------"));
     }
 }

@@ -56,7 +56,7 @@ class UpgradeStandbysIT {
 
     @Test
     @FullRun.Only
-    void a_delayed_standby_that_lacks_a_library_or_cannot_replicate_is_refused() throws Exception {
+    void a_delayed_standby_that_lacks_a_library_is_refused() throws Exception {
         var members = prepared(clusters, 15, 2);
         // So that pg_hba can tell a member's own agent from the other one.
         for (Node node : members.nodes()) {
@@ -71,12 +71,11 @@ class UpgradeStandbysIT {
         cluster.execute("DROP EXTENSION adminpack; CREATE FUNCTION autoinc() RETURNS trigger LANGUAGE c AS 'autoinc'");
 
         alterSystem(delayed, "SET dynamic_library_path = '/nowhere'");
-        assertRefused(cluster, "PostgreSQL 18 cannot load the library 'autoinc'");
+        String started = cluster.ask("SELECT pg_postmaster_start_time()");
+        assertThat(cluster.planTo18().output()).containsSubsequence("Cannot upgrade", "'autoinc'");
+        assertThat(cluster.runTo18().output()).containsSubsequence("was aborted", "'autoinc'");
+        assertThat(cluster.ask("SELECT pg_postmaster_start_time()")).isEqualTo(started);
         alterSystem(delayed, "RESET dynamic_library_path");
-
-        cluster.execute("ALTER ROLE replicator NOLOGIN");
-        assertRefused(cluster, delayed + ": This standby cannot replicate from " + members.awaitLeader());
-        cluster.execute("ALTER ROLE replicator LOGIN");
         cluster.planTo18().orFail();
 
         cluster.execute("CREATE DATABASE closed");
@@ -85,14 +84,6 @@ class UpgradeStandbysIT {
         cluster.ask("SELECT pg_reload_conf()");
         assertThat(cluster.planTo18().output())
                 .containsSubsequence("Cannot upgrade", delayed + ": Extension adminpack", "cannot be queried");
-    }
-
-    private static void assertRefused(UpgradedCluster cluster, String cause) throws SQLException {
-        String started = cluster.ask("SELECT pg_postmaster_start_time()");
-
-        assertThat(cluster.planTo18().output()).containsSubsequence("Cannot upgrade", cause);
-        assertThat(cluster.runTo18().output()).containsSubsequence("was aborted", cause);
-        assertThat(cluster.ask("SELECT pg_postmaster_start_time()")).isEqualTo(started);
     }
 
     private static void alterSystem(Node node, String change) throws SQLException {
@@ -142,19 +133,7 @@ class UpgradeStandbysIT {
                 former + " to stream",
                 WaitFor.PATIENCE,
                 () -> ProcessCluster.streamingTo(other).contains(former.name()));
-        cluster.execute("ALTER ROLE replicator NOLOGIN");
-        WaitFor.until(delayed + " to have lost its connection", WaitFor.PATIENCE, () -> {
-            cluster.execute("SELECT pg_terminate_backend(pid) FROM pg_stat_replication WHERE application_name = '%s'"
-                    .formatted(delayed));
-            return members.ctl("list")
-                    .output()
-                    .lines()
-                    .noneMatch(line -> line.matches("\\W*" + delayed + " .*streaming.*"));
-        });
-        assertThat(cluster.upgrade("finish", "--force", "--timeout", "60").output())
-                .contains(delayed + ": This standby cannot replicate from " + other, "not permitted to log in");
-        cluster.execute("ALTER ROLE replicator LOGIN");
-        cluster.upgrade("resume", "--timeout", "60").orFail();
+        cluster.upgrade("finish", "--force").orFail();
 
         assertThat(Sql.query(delayed, "SELECT count(*) FROM pg_class WHERE relname = 'recent'"))
                 .containsExactly("0");

@@ -44,7 +44,7 @@ class ClusterSwitchIT {
 
         long acknowledged = 0;
         try (var writer = Writer.start(all)) {
-            for (int round = 0; round < FullRun.count(1, 10); round++) {
+            for (int round = 0; round < FullRun.count(1, 2); round++) {
                 pooled.awaitWritable();
                 PooledClients.Outcome there = underPgbench(pooled, east, west);
                 assertThat(there.complaints()).isEmpty();

@@ -51,8 +51,10 @@ class InitFromBackupIT {
     }
 
     @Test
-    void a_lost_cluster_comes_back_on_new_hosts_and_continues_its_backups() throws Exception {
+    void a_lost_cluster_is_cloned_and_then_comes_back_on_new_hosts_and_continues_its_backups() throws Exception {
         source.kill();
+        aCloneLeavesTheRepositoryAsItIs();
+
         SetupHost a = host("a");
         SetupHost b = host("b");
 
@@ -100,27 +102,6 @@ class InitFromBackupIT {
     }
 
     @Test
-    void a_clone_leaves_the_repository_as_it_is() throws Exception {
-        source.kill();
-        String before = listing();
-        SetupHost clone = host("clone");
-
-        assertThat(clone.init("--clone", fromRepository, "--cluster=shop").output())
-                .contains("--cluster: 'shop' is not allowed");
-        assertThat(clone.init("--clone", fromRepository, "--stanza=other").output())
-                .contains("one of shop");
-        assertThat(clone.init("--clone", fromRepository, "--to=name:good").orFail())
-                .contains("leader of cluster shop-clone");
-        execute(clone, "INSERT INTO orders VALUES (9)");
-        clone.query("SELECT pg_switch_wal()");
-
-        assertThat(clone.query(ROWS)).containsExactly("1,2,9");
-        assertThat(clone.query("SHOW archive_mode")).containsExactly("off");
-        assertThat(clone.ctl("show-config").orFail()).doesNotContain(repository.toString());
-        assertThat(listing()).isEqualTo(before);
-    }
-
-    @Test
     void hosts_that_have_lost_their_data_and_the_dcs_are_restored_from_the_joined_one() throws Exception {
         SetupHost b = host("b");
         b.join(source, source.newToken()).orFail();
@@ -147,6 +128,26 @@ class InitFromBackupIT {
                 () -> !b.query("INSERT INTO orders VALUES (4) RETURNING n").isEmpty());
         awaitRows(source, "1,2,3,4");
         archiveNow(b);
+    }
+
+    private void aCloneLeavesTheRepositoryAsItIs() throws Exception {
+        String before = listing();
+        SetupHost clone = host("clone");
+
+        assertThat(clone.init("--clone", fromRepository, "--cluster=shop").output())
+                .contains("--cluster: 'shop' is not allowed");
+        assertThat(clone.init("--clone", fromRepository, "--stanza=other").output())
+                .contains("one of shop");
+        assertThat(clone.init("--clone", fromRepository, "--to=name:good").orFail())
+                .contains("leader of cluster shop-clone");
+        execute(clone, "INSERT INTO orders VALUES (9)");
+        clone.query("SELECT pg_switch_wal()");
+
+        assertThat(clone.query(ROWS)).containsExactly("1,2,9");
+        assertThat(clone.query("SHOW archive_mode")).containsExactly("off");
+        assertThat(clone.ctl("show-config").orFail()).doesNotContain(repository.toString());
+        assertThat(listing()).isEqualTo(before);
+        clone.kill();
     }
 
     private Shell.Result restore(SetupHost host) {

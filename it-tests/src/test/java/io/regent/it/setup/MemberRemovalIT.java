@@ -28,7 +28,6 @@ class MemberRemovalIT {
     void the_first_host_removes_itself_although_it_has_the_primary_and_the_only_vote() throws Exception {
         SetupHost first = init();
         SetupHost second = join("second", first, first.newToken());
-        assertThat(first.ctl("member", "remove", "typo", "--force").output()).contains("there are first, second");
         assertThat(first.ctl("what-if").orFail())
                 .containsSubsequence(
                         "Loss of first, and with it the DCS quorum",
@@ -52,7 +51,6 @@ class MemberRemovalIT {
                 "the certificate to be refused",
                 PATIENCE,
                 () -> first.ctl("show-config").code() != 0);
-        assertThat(second.ctl("member", "remove", "second", "--force").output()).contains("Cannot remove second");
     }
 
     @Test

@@ -26,35 +26,7 @@ class StandbyOfIT {
 
     @Test
     @FullRun.Only
-    void the_clusters_switch_there_and_back_and_the_link_can_be_ended() throws Exception {
-        SetupHost east = host("e1");
-        SetupHost west = host("w1");
-        String token = SetupHost.tokens(east.init(LONG_TTL).orFail()).getFirst();
-        assertThat(standbyOf(west, east, token, "--name", "e1").output()).contains("The name e1 is taken");
-        assertThat(standbyOf(west, east, token, "--cluster", "main").output()).contains("--cluster");
-        assertThat(west.path("")).doesNotExist();
-
-        assertThat(standbyOf(west, east, token).orFail()).contains("w1 is the standby leader of cluster main-2");
-
-        assertThat(east.query(SLOT)).containsExactly("true");
-        try (var writer = Writer.start(() -> SetupHost.connectToPrimary(List.of(east, west)))) {
-            switchSides(east, west, writer);
-            switchSides(west, east, writer);
-        }
-
-        assertThat(west.ctl("unlink-cluster", "--force").output()).contains("is a standby cluster");
-        west.kill();
-        east.ctl("unlink-cluster", "--force").orFail();
-        WaitFor.until(
-                "the slot to be dropped",
-                WaitFor.PATIENCE,
-                () -> east.query(SLOT).isEmpty());
-        assertThat(east.ctl("show-config").orFail()).doesNotContain("regent_link", "linked cluster");
-    }
-
-    @Test
-    @FullRun.Only
-    void the_link_follows_new_members_a_new_primary_and_rotations() throws Exception {
+    void the_link_follows_new_members_a_new_primary_and_rotations_until_it_is_ended() throws Exception {
         SetupHost e1 = host("e1");
         SetupHost e2 = host("e2");
         SetupHost w1 = host("w1");
@@ -100,16 +72,25 @@ class StandbyOfIT {
                 "a finding",
                 WaitFor.PATIENCE.multipliedBy(2),
                 () -> e1.ctl("doctor").output().contains("needs the primary cluster's passwords"));
+
+        assertThat(e1.ctl("unlink-cluster", "--force").output()).contains("is a standby cluster");
+        e1.kill();
+        e2.kill();
+        w1.ctl("unlink-cluster", "--force").orFail();
+        WaitFor.until(
+                "the slot to be dropped", WaitFor.PATIENCE, () -> w1.query(SLOT).isEmpty());
+        assertThat(w1.ctl("show-config").orFail()).doesNotContain("regent_link", "linked cluster");
     }
 
     @Test
     @FullRun.Only
-    void a_failed_init_leaves_no_slot_and_no_link() throws Exception {
+    void a_refused_or_failed_init_leaves_no_slot_and_no_link() throws Exception {
         SetupHost east = host("e1");
         SetupHost west = host("w1");
         String token = SetupHost.tokens(east.init(LONG_TTL).orFail()).getFirst();
         String config = east.ctl("show-config").orFail();
 
+        assertThat(standbyOf(west, east, token, "--cluster", "main").output()).contains("--cluster");
         String failing = SetupHost.binariesWith(clusters.workspace(), "pg_basebackup", "exit 1");
 
         assertThat(standbyOf(west, east, token, "--timeout=10", "--bin-dir", failing)

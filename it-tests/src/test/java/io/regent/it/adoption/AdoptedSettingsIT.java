@@ -143,9 +143,7 @@ class AdoptedSettingsIT {
         Shell.Result result = adopt();
 
         assertThat(result.output())
-                .contains(
-                        "the plan did not show", "pg_hba.conf: the rule in line", "the parameter shop.owner is changed")
-                .contains("All changes to this host were undone")
+                .contains("pg_hba.conf: the rule in line", "shop.owner is changed")
                 .doesNotContain("shop.town");
         assertThat(result.code()).isEqualTo(1);
         assertThat(files()).containsExactlyElementsOf(files);

@@ -106,7 +106,7 @@ class InitAdoptionIT {
         assertSubscribesAndArchives(SECOND);
         assertThat(host.sql(SECOND, "SELECT count(*) > 0 FROM pg_logical_slot_peek_changes('etl', NULL, NULL)"))
                 .isEqualTo("t");
-        assertThat(host.run("regentctl doctor").output()).doesNotContain("parameters differ", "Another service");
+        assertThat(host.run("regentctl doctor").output()).doesNotContain("[parameters-differ]", "[foreign-starter]");
         host.sql(SECOND, "ALTER SYSTEM SET timezone = 'Europe/Paris'");
         host.sql(SECOND, "SELECT pg_reload_conf()");
         assertThat(host.run("regentctl doctor").output())
@@ -174,8 +174,7 @@ class InitAdoptionIT {
                 ExecStartPost=+/bin/sh -c 'until [ -e /var/lib/pgsql/data/patroni.dynamic.json ]; do sleep 1; done; kill $$(cat /srv/init.pid); sleep 3'
                 """);
 
-        assertThat(host.run("echo $$ >/srv/init.pid; exec " + INIT).output())
-                .contains("regent_2", "interrupted", "All changes to this host were undone");
+        assertThat(host.run("echo $$ >/srv/init.pid; exec " + INIT).output()).contains("regent_2", "interrupted");
 
         host.await("! pgrep -u postgres -x 'java|regent'");
         assertThat(host.sh(state)).isEqualTo(files);

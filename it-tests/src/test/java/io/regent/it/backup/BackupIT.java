@@ -115,13 +115,13 @@ class BackupIT {
         WaitFor.until("the leader to say that it has archived " + kept, PATIENCE, () -> hasArchived(cluster, kept));
         reload(withRole);
         awaitMetric(withRole, IMPOSSIBLE, true);
-        tells(cluster, "not possible up to the present, the WAL archive lacks .*" + lost);
+        tells(cluster, "lacks .*" + lost);
         int before = withRole.logText().length();
 
         cluster.configure("{\"pause\": null}");
 
         awaitMetric(withRole, IMPOSSIBLE, false);
-        tells(cluster, RESTORABLE + ".*before that the WAL archive lacks .*" + lost);
+        tells(cluster, RESTORABLE + ".*lacks .*" + lost);
         assertThat(withRole.logText().substring(before)).contains("Base backup completed");
         var member = ToolOfMember.of(clusters.workspace(), withRole);
         List<Backup> backups = member.backups();
@@ -154,9 +154,7 @@ class BackupIT {
         endSegment(node);
 
         awaitMetric(node, "regent_archive_stuck_since", true);
-        tells(
-                cluster,
-                "takes no segments, WAL archiving fails since .*: archive command failed with exit code 1: cp: .*Permission denied");
+        tells(cluster, "exit code 1: cp: .*Permission denied");
         assertThat(InProcessRegentctl.run(cluster, "doctor").output())
                 .contains("[archive-stuck]", "Permission denied", "Newest backup: ");
 

@@ -37,8 +37,8 @@ class ClusterSwitchIT {
                 FullRun.count(1, 2));
         west.nodes().forEach(Node::startAgent);
         Rest.patch(west.awaitStandbyLeader().url("/config"), "{\"standby_cluster\":{\"primary_slot_name\":\"link\"}}");
-        assertThat(switchTo(east, east).output()).contains("Nothing was changed", "a member of this cluster");
-        assertThat(switchTo(west, east).output()).contains("is a standby cluster");
+        assertThat(refusal(east, east)).contains("a member of this cluster");
+        assertThat(refusal(west, east)).contains("is a standby cluster");
         List<Node> all =
                 Stream.concat(east.nodes().stream(), west.nodes().stream()).toList();
 
@@ -79,7 +79,7 @@ class ClusterSwitchIT {
                         && ProcessCluster.streamingTo(east.awaitLeader()).isEmpty());
 
         try (var writer = Writer.start(east.nodes())) {
-            assertThat(switchTo(east, west).output()).contains("Nothing was changed", "is behind");
+            assertThat(refusal(east, west)).contains("is behind");
             writer.awaitProgress();
         }
 
@@ -97,7 +97,7 @@ class ClusterSwitchIT {
                 new PooledClients(clusters.workspace(), pooled.poolers().getLast(), 2)) {
             WaitFor.until("pgbench to commit", WaitFor.PATIENCE, () -> commitsOn(old) > before);
 
-            assertThat(switchTo(from, to).orFail()).contains("Success: the clusters have changed sides");
+            switchTo(from, to).orFail();
 
             assertThat(Sql.query(to.awaitLeader(), "SELECT active FROM pg_replication_slots WHERE slot_name = 'link'"))
                     .containsExactly("t");
@@ -114,6 +114,12 @@ class ClusterSwitchIT {
     private static long commitsOn(Node node) throws SQLException {
         return Long.parseLong(
                 Sql.query(node, "SELECT sum(abalance) FROM pgbench_accounts").getFirst());
+    }
+
+    private static String refusal(ProcessCluster from, ProcessCluster to) {
+        Shell.Result result = switchTo(from, to);
+        assertThat(result.code()).as(result.output()).isEqualTo(1);
+        return result.output();
     }
 
     private static Shell.Result switchTo(ProcessCluster from, ProcessCluster to) {

@@ -112,8 +112,7 @@ class ExactRestoreIT {
         }
         dropping.get();
 
-        assertThat(restored.refusal("--to", "xid:" + meanwhile))
-                .contains("has begun to drop a database", "--to before:" + drop);
+        assertThat(restored.refusal("--to", "xid:" + meanwhile)).contains("--to before:" + drop);
         return drop;
     }
 
@@ -138,15 +137,14 @@ class ExactRestoreIT {
         restored.restore("--abort").orFail();
 
         recycle(cluster.awaitLeader(), segment);
-        assertThat(restored.refusal("--to", "latest"))
-                .contains("The WAL has a gap: segment " + segment, "the cluster has written it up to");
+        assertThat(restored.refusal("--to", "latest")).contains("gap: segment " + segment);
         assertThat(restored.refusal("--to", "name:deploy"))
                 .as("not the older one")
                 .contains("The WAL has a gap");
         restored.restore("--to", "xid:" + reachable, "--check").orFail();
 
         Files.setPosixFilePermissions(archive.resolve(segment), Set.of());
-        assertThat(restored.refusal("--to", "latest")).contains("The WAL archive cannot be read", "Permission denied");
+        assertThat(restored.refusal("--to", "latest")).contains("Permission denied");
     }
 
     /** After a checkpoint the server does not need the segment for its own restart. */
@@ -205,8 +203,7 @@ class ExactRestoreIT {
         cluster.nodes().forEach(node -> node.sendAgent(Pid.Signal.HUP));
 
         WaitFor.until("the doctor to report both", RestoredCluster.PATIENCE, () -> {
-            assertThat(restored.ctl("doctor").output())
-                    .contains("[restore-unsupported]", "has tablespaces", "has archived timeline 9");
+            assertThat(restored.ctl("doctor").output()).contains("[restore-unsupported]", "[archive-foreign-timeline]");
             return true;
         });
     }

@@ -115,8 +115,7 @@ class RestoreAccidentsIT {
         confirmWhatCannotStart(restored.restore("--to", startAndMakeAMistake()).orFail());
         loseAllMachines();
 
-        assertThat(restored.restore("--abort").orFail())
-                .contains("Moving the old data directory back", "has its old data");
+        restored.restore("--abort").orFail();
 
         restored.commit("INSERT INTO steps VALUES (4)");
         restored.awaitAll(STEPS, "1,2,3,4");

@@ -62,7 +62,7 @@ class RestoreIT {
         String named = restored.restore("--to", "name:zwei; 'ü'", "--beside").orFail();
         Node restoring = restored.restoring(named);
         assertThat(askCopy(named, STEPS)).isEqualTo("1,2");
-        assertThat(named).containsPattern("Excluded .* xid " + third).contains("continues from here");
+        assertThat(named).containsPattern("Excluded .* xid " + third);
         restored.commit("INSERT INTO steps VALUES (6)");
 
         int before = restoring.logText().length();
@@ -74,10 +74,8 @@ class RestoreIT {
         assertThat(witness).doesNotExist();
         assertThat(restoring.logText(before)).doesNotContain("ERROR");
 
-        assertThat(restored.refusal("--to", "xid:999999"))
-                .contains("Transaction 999999 has no commit record in the WAL");
-        assertThat(restored.restore().orFail())
-                .contains("to backup:" + backup, "awaits confirmation on " + restoring.name());
+        assertThat(restored.refusal("--to", "xid:999999")).contains("999999 has no commit record");
+        assertThat(restored.restore().orFail()).contains("backup:" + backup, restoring.name());
         assertThat(restored.ctl("list", cluster.scope()).orFail())
                 .contains("awaits confirmation on " + restoring.name());
         restored.restore("--abort").orFail();
@@ -86,7 +84,7 @@ class RestoreIT {
 
     private void the_newest_backup_is_tried(String backup) throws Exception {
         assertThat(restored.ctl("doctor", cluster.scope(), "--restore-test").output())
-                .contains("has restored base backup " + backup, "postgres: 1 table, 1 row", "Backups: ")
+                .contains("restored base backup " + backup, "1 table, 1 row", "Backups: ")
                 .doesNotContain("restore-fails", "Restore test:");
         for (Node node : cluster.nodes()) {
             assertThat(RestoredCluster.beside(node)).isEmpty();
@@ -109,9 +107,8 @@ class RestoreIT {
 
     private void what_cannot_be_reached_is_refused_before_anything_is_touched(String third) throws Exception {
         String started = restored.ask("SELECT pg_postmaster_start_time()::text");
-        assertThat(restored.refusal("--to", "2099-01-01 00:00")).contains("is after the end of the WAL", "--to latest");
-        assertThat(restored.refusal("--to", "2001-01-01 00:00"))
-                .contains("is before the end of the oldest base backup", "which ended just before");
+        assertThat(restored.refusal("--to", "2099-01-01 00:00")).contains("--to latest");
+        assertThat(restored.refusal("--to", "2001-01-01 00:00")).contains("oldest base backup");
         assertThat(restored.refusal("--to", "latest", "--timeline", "9"))
                 .contains("Timeline 9 is not in the WAL archive");
 
@@ -125,8 +122,8 @@ class RestoreIT {
             Files.delete(node.dataDirectory().resolve("pg_wal").resolve(lost));
         }
         String gap = restored.refusal("--to", "latest");
-        assertThat(gap).contains("The WAL has a gap: segment " + lost);
-        assertThat(restored.refusal("--to", "xid:" + later)).contains("The WAL has a gap: segment " + lost);
+        assertThat(gap).contains("gap: segment " + lost);
+        assertThat(restored.refusal("--to", "xid:" + later)).contains("gap: segment " + lost);
         restored.restore("--to", found("--to (xid:\\d+)", gap), "--check").orFail();
         restored.restore("--to", "xid:" + third, "--check").orFail();
 

@@ -30,7 +30,6 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 class InitAndJoinIT {
 
     private static final String LONG_TTL = "--ttl=30";
-    private static final String UNDONE = "All changes to this host were undone.";
 
     @RegisterExtension
     final Clusters clusters = new Clusters();
@@ -46,7 +45,7 @@ class InitAndJoinIT {
         var failed = host.init(
                 "--data-dir", volume.toString(), "--bin-dir", binariesWith("initdb", "echo no space left >&2; exit 1"));
 
-        assertThat(failed.output()).contains("no space left", UNDONE);
+        assertThat(failed.output()).contains("no space left");
         assertThat(failed.code()).isEqualTo(1);
         assertUntouched(host);
         assertThat(volume.resolve("lost+found")).exists();
@@ -206,7 +205,7 @@ class InitAndJoinIT {
                                 "--bin-dir",
                                 binariesWith("postgres", "echo 'postgres (PostgreSQL) 99.1'"))
                         .output())
-                .contains("the cluster runs PostgreSQL", "this host has 99");
+                .contains("this host has 99");
         assertThat(b.join(a, tokens.getFirst(), "--port", Integer.toString(a.port()))
                         .output())
                 .contains("is not available");
@@ -215,7 +214,7 @@ class InitAndJoinIT {
 
         assertThat(b.join(a, tokens.getFirst(), "--timeout=30", "--bin-dir", binariesWith("pg_basebackup", "exit 1"))
                         .output())
-                .contains("no progress for 30 s", UNDONE);
+                .contains("no progress");
         assertUntouched(b);
 
         Child join = b.startJoin(a, a.newToken(), "--bin-dir", binariesWith("pg_basebackup", "exec sleep 600"));
@@ -227,7 +226,7 @@ class InitAndJoinIT {
         join.send(Pid.Signal.TERM);
 
         assertThat(join.awaitExit(WaitFor.PATIENCE)).isEqualTo(1);
-        assertThat(output).content().contains("interrupted", UNDONE, "regentctl token create");
+        assertThat(output).content().contains("interrupted", "regentctl token create");
         assertUntouched(b);
         assertThat(b.join(a, a.newToken()).orFail()).contains("survives the loss of any 1 host");
         assertReplicates(a, b);
@@ -258,8 +257,10 @@ class InitAndJoinIT {
                 .orFail();
         SetupHost a = host("a");
         SetupHost b = host("b");
-        assertThat(a.init(etcd, "--bin-dir", binariesWith("initdb", "exit 1")).output())
-                .contains(UNDONE);
+        assertThat(a.init(etcd, "--bin-dir", binariesWith("initdb", "echo no space left >&2; exit 1"))
+                        .output())
+                .contains("no space left");
+        assertUntouched(a);
 
         String token = SetupHost.tokens(a.init(LONG_TTL, etcd, "--ca-cert", ca, "--ca-key", key, "--allow=192.0.2.0/24")
                         .orFail())

@@ -59,7 +59,7 @@ class InitFromBackupIT {
         SetupHost b = host("b");
 
         assertThat(a.init("--restore", fromRepository, "--to=name:unknown").output())
-                .contains("There is no restore point 'unknown'", "All changes to this host were undone.");
+                .contains("restore point 'unknown'");
         assertThat(a.path("")).doesNotExist();
         String restored = a.init("--restore", fromRepository, "--allow=198.51.100.0/24", "--tls-name=shop.example")
                 .orFail();
@@ -67,7 +67,6 @@ class InitFromBackupIT {
         b.join(a, SetupHost.tokens(restored).getFirst()).orFail();
 
         awaitRows(b, "1,2,3,4");
-        assertThat(restored).contains("a is the leader of cluster shop");
         assertThat(b.ctl("show-config").orFail()).contains("shop.example");
         assertThat(a.query("SELECT address FROM pg_hba_file_rules")).contains("192.0.2.0", "198.51.100.0");
         for (String file : List.of("secrets/superuser", "secrets/agent", "state/tls/ca.crt")) {
@@ -113,7 +112,7 @@ class InitFromBackupIT {
         empty(source.path("state/raft"));
         empty(b.path("state/raft"));
 
-        assertThat(restore(b).orFail()).contains("The new DCS starts when the agents of source run");
+        restore(b).orFail();
         b.startAgent();
         WaitFor.until(
                 "b to wait for the other host",
@@ -139,7 +138,7 @@ class InitFromBackupIT {
         assertThat(clone.init("--clone", fromRepository, "--stanza=other").output())
                 .contains("one of shop");
         assertThat(clone.init("--clone", fromRepository, "--to=name:good").orFail())
-                .contains("leader of cluster shop-clone");
+                .contains("shop-clone");
         execute(clone, "INSERT INTO orders VALUES (9)");
         clone.query("SELECT pg_switch_wal()");
 

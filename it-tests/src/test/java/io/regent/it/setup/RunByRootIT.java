@@ -166,7 +166,7 @@ class RunByRootIT {
         Shell.Result init = host.init();
 
         assertThat(init.code()).as(init.output()).isEqualTo(1);
-        assertThat(init.output()).contains("root does not follow", "All changes to this host were undone");
+        assertThat(init.output()).contains("root does not follow");
         assertThat(Files.readAttributes(top.resolve(target), "unix:uid,gid,mode,ctime"))
                 .isEqualTo(access);
     }

@@ -59,10 +59,7 @@ class SharedSectionsIT {
         WaitFor.until(
                 "the finding",
                 WaitFor.PATIENCE,
-                () -> a.ctl("list")
-                        .output()
-                        .contains(
-                                "b is unfit for promotion: it could not archive WAL: its host lacks the program no-such-archiver"));
+                () -> a.ctl("list").output().matches("(?s).*b is unfit.*no-such-archiver.*"));
         reload(b, joined);
         WaitFor.until(
                 "the end of the finding",

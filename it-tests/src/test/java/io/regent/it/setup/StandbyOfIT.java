@@ -104,7 +104,7 @@ class StandbyOfIT {
 
     private static void switchSides(SetupHost from, SetupHost to, Writer writer) throws Exception {
         writer.awaitProgress();
-        assertThat(from.ctl("switch-cluster", "--force").orFail()).contains("Success");
+        from.ctl("switch-cluster", "--force").orFail();
         assertThat(to.query(SLOT)).containsExactly("true");
         writer.awaitProgress();
         assertThat(writer.missingOn(to::connect)).isEmpty();

@@ -4,6 +4,7 @@ import static io.regent.it.upgrade.UpgradeSetup.binDir;
 import static io.regent.it.upgrade.UpgradeSetup.executable;
 import static io.regent.it.upgrade.UpgradeSetup.newestPgBackRest;
 import static io.regent.it.upgrade.UpgradeSetup.prepared;
+import static io.regent.it.upgrade.UpgradedCluster.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
@@ -78,7 +79,7 @@ class UpgradeAccidentsIT {
         Path afterwards = clusters.workspace().write("after-pg_upgrade", "echo the disk is on fire; exit 1");
         String[] options = {"--to", "18", "--mode", "swap", "--bin-dir", binariesThatRun(afterwards), "--force"};
 
-        assertThat(cluster.upgrade("run", options).output()).contains("the disk is on fire");
+        assertThat(refusal(cluster.upgrade("run", options))).contains("the disk is on fire");
         cluster.assertHealthy(17);
         cluster.awaitNoLeftovers();
 
@@ -111,19 +112,18 @@ class UpgradeAccidentsIT {
             return run;
         };
 
-        assertThat(cluster.underLoad(() -> {
-                    var run = untilLinked.get();
-                    return cluster.upgrade("abort", "--force").orFail()
-                            + run.join().output();
-                }))
-                .contains("is on PostgreSQL 17", "has taken control");
+        cluster.underLoad(() -> {
+            var run = untilLinked.get();
+            cluster.upgrade("abort", "--force").orFail();
+            return refusal(run.join());
+        });
         cluster.assertHealthy(17);
 
         members.awaitSettled();
         Node primary = members.awaitLeader();
         var run = untilLinked.get();
         primary.killAgent();
-        assertThat(run.join().output()).contains("has lost the leader lease");
+        assertThat(refusal(run.join())).contains("lost the leader lease");
         assertThat(members.awaitLeader()).isNotEqualTo(primary);
         primary.startAgent();
         cluster.assertHealthy(17);

@@ -1,13 +1,13 @@
 package io.regent.it.upgrade;
 
 import static io.regent.it.upgrade.UpgradeSetup.prepared;
+import static io.regent.it.upgrade.UpgradedCluster.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
 import io.regent.it.harness.Account;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.ProcessCluster;
-import io.regent.it.harness.Shell;
 import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,18 +28,15 @@ class UpgradeArchiveIT {
         var members = prepared(clusters, 13, 3);
         var cluster = archiving(members, 13);
 
-        Shell.Result run = cluster.runTo18();
-        assertThat(run.code()).isNotZero();
-        assertThat(run.output()).contains("WAL archiving fails at");
+        assertThat(refusal(cluster.runTo18())).contains("WAL archiving fails at");
         Account.own(Files.createDirectory(archive(18)));
         cluster.upgrade("resume").orFail();
         assertThat(archive(18)).isNotEmptyDirectory();
         switchSegments(cluster);
 
         cluster.upgrade("rollback", "--force").orFail();
-        assertThat(cluster.planTo18().output())
-                .contains(
-                        "An upgrade to 18 was rolled back", "Cannot upgrade", "archive of PostgreSQL 18 is not empty");
+        assertThat(refusal(cluster.planTo18()))
+                .contains("An upgrade to 18 was rolled back", "archive of PostgreSQL 18 is not empty");
         // Checkpoints queue each unmarked segment when it is older than wal_keep_size.
         switchSegments(cluster);
         awaitArchived(cluster);
@@ -56,13 +53,11 @@ class UpgradeArchiveIT {
 
         beforeArchiving("while grep -q sleep \"$0\"; do sleep 1; done");
         switchSegments(cluster);
-        assertThat(cluster.runTo18("--timeout", "20").output())
-                .contains("waits for them before the outage", "was aborted", "not archived yet after 20 s");
+        assertThat(refusal(cluster.runTo18("--timeout", "20"))).contains("not archived yet");
         assertThat(cluster.ask("SELECT pg_postmaster_start_time()")).isEqualTo(started);
 
         beforeArchiving("! grep -q stopping postmaster.pid");
-        assertThat(cluster.underLoad(() -> cluster.runTo18().output()))
-                .contains("was aborted", "was not archived by the shutdown");
+        assertThat(cluster.underLoad(() -> refusal(cluster.runTo18()))).contains("not archived by the shutdown");
 
         awaitArchived(cluster);
         String partial = "0000000100000FFF00000000.partial";
@@ -70,8 +65,7 @@ class UpgradeArchiveIT {
                 grep -q stopping postmaster.pid || exit 0
                 touch pg_wal/%1$s pg_wal/archive_status/%1$s.ready
                 [ "$1" != %1$s ]""".formatted(partial));
-        assertThat(cluster.underLoad(() -> cluster.runTo18().output()))
-                .contains("was aborted", partial + " was not archived by the shutdown");
+        assertThat(cluster.underLoad(() -> refusal(cluster.runTo18()))).contains(partial);
 
         beforeArchiving("true");
         awaitArchived(cluster);

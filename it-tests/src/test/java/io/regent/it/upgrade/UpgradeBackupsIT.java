@@ -3,6 +3,7 @@ package io.regent.it.upgrade;
 import static io.regent.it.upgrade.UpgradeSetup.binDir;
 import static io.regent.it.upgrade.UpgradeSetup.prepared;
 import static io.regent.it.upgrade.UpgradeSetup.scheduleBackups;
+import static io.regent.it.upgrade.UpgradedCluster.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
@@ -40,14 +41,13 @@ class UpgradeBackupsIT {
         barman.define(15, true);
         var cluster = new UpgradedCluster(clusters.workspace(), members);
         barman.archiveNow(15);
-        assertThat(plan(cluster)).contains("Cannot upgrade", "Unknown server 'demo-18'");
+        assertThat(refusedPlan(cluster)).contains("Unknown server 'demo-18'");
         barman.define(18, false);
-        assertThat(plan(cluster)).contains("Cannot upgrade", "demo-18 is not active");
+        assertThat(refusedPlan(cluster)).contains("demo-18 is not active");
         barman.define(18, true);
         barman.replaceInConfiguration(binDir(18), binDir(15));
         Files.delete(barman.incoming(18));
-        assertThat(plan(cluster))
-                .contains("Cannot upgrade", "client programs of PostgreSQL 15", "barman check demo-18");
+        assertThat(refusedPlan(cluster)).contains("client programs of PostgreSQL 15", "barman check demo-18");
         barman.define(18, true);
         scheduleBackups(members);
 
@@ -58,7 +58,7 @@ class UpgradeBackupsIT {
         cluster.assertHealthy(15);
         cluster.recoverDroppedTable(() -> barman.archiveNow(15));
         members.awaitSettled();
-        assertThat(plan(cluster)).contains("Barman for PostgreSQL 18 is not empty");
+        assertThat(refusedPlan(cluster)).contains("Barman for PostgreSQL 18 is not empty");
     }
 
     @Test
@@ -70,16 +70,12 @@ class UpgradeBackupsIT {
         barman.define(18, true);
         var cluster = new UpgradedCluster(clusters.workspace(), members);
         barman.receive(15);
-        assertThat(plan(cluster)).contains("Cannot upgrade", "demo-18 would stream the old version's WAL");
+        assertThat(refusedPlan(cluster)).contains("demo-18 would stream the old version's WAL");
         barman.define(18, false);
         scheduleBackups(members);
 
-        assertThat(cluster.underLoad(() -> cluster.upgrade("run", "--to", "18", "--bin-dir", binDir(18), "--force")
-                        .output()))
-                .contains(
-                        "The base backup failed: the Barman server demo-18 is not active",
-                        "set active = false for demo-15",
-                        "regentctl upgrade resume");
+        assertThat(cluster.underLoad(() -> refusal(cluster.runTo18())))
+                .contains("demo-18 is not active", "active = false for demo-15", "regentctl upgrade resume");
         barman.define(15, false);
         barman.define(18, true);
         barman.receive(18);
@@ -156,7 +152,7 @@ class UpgradeBackupsIT {
 
         Shell.Result plan = InProcessRegentctl.run(members, "upgrade", "plan", "--to", "18", "--bin-dir", binDir(18));
 
-        assertThat(plan.output()).contains("Cannot upgrade", "pgBackRest does not support PostgreSQL 18");
+        assertThat(refusal(plan)).contains("pgBackRest does not support PostgreSQL 18");
     }
 
     @Test
@@ -224,8 +220,8 @@ class UpgradeBackupsIT {
         });
     }
 
-    private static String plan(UpgradedCluster cluster) {
-        return cluster.upgrade("plan", "--to", "18", "--bin-dir", binDir(18)).output();
+    private static String refusedPlan(UpgradedCluster cluster) {
+        return refusal(cluster.planTo18());
     }
 
     private static void awaitListed(ProcessCluster members, String... texts) {

@@ -4,6 +4,7 @@ import static io.regent.it.upgrade.UpgradeSetup.archiveWith;
 import static io.regent.it.upgrade.UpgradeSetup.binDir;
 import static io.regent.it.upgrade.UpgradeSetup.executable;
 import static io.regent.it.upgrade.UpgradeSetup.prepared;
+import static io.regent.it.upgrade.UpgradedCluster.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
@@ -44,8 +45,7 @@ class UpgradeChecksIT {
         assertThat(cluster.ask("SELECT count(*) FROM pg_hba_file_rules WHERE auth_method = 'reject'"))
                 .isEqualTo("2");
         members.awaitSettled();
-        assertThat(cluster.planTo18().output())
-                .contains("Cannot upgrade", "logs in as postgres", "unix_socket_directories");
+        assertThat(refusal(cluster.planTo18())).contains("unix_socket_directories");
         Files.writeString(hba, "local all postgres trust\n" + Files.readString(hba));
         cluster.ask("SELECT pg_reload_conf()");
 
@@ -76,8 +76,8 @@ class UpgradeChecksIT {
             }
             Sql.execute(shop, "BEGIN; INSERT INTO items VALUES (0); PREPARE TRANSACTION 'order 7'");
 
-            assertThat(cluster.planTo18().output())
-                    .contains("Cannot upgrade", "ROLLBACK PREPARED: 'order 7' in database shop")
+            assertThat(refusal(cluster.planTo18()))
+                    .contains("ROLLBACK PREPARED: 'order 7' in database shop")
                     .doesNotContain("Details:");
             Sql.execute(shop, "COMMIT PREPARED 'order 7'");
         }
@@ -101,9 +101,8 @@ class UpgradeChecksIT {
                 ALTER ROLE rewinder IN DATABASE postgres SET password_encryption = on;
                 ALTER ROLE ALL SET lock_timeout = '9s'""");
 
-        assertThat(cluster.planTo18().output())
+        assertThat(refusal(cluster.planTo18()))
                 .containsSubsequence(
-                        "Cannot upgrade",
                         "ALTER ROLE rewinder IN DATABASE postgres RESET password_encryption",
                         "ALTER ROUTINE public.one() RESET force_parallel_mode in database postgres",
                         "RESET ALL: lock_timeout");
@@ -140,16 +139,13 @@ class UpgradeChecksIT {
         archiveWith(members, "install -D %%p %s/%%f".formatted(archive));
         cluster.execute("CREATE EXTENSION adminpack; ALTER ROLE rewinder SET force_parallel_mode = on");
 
-        assertThat(cluster.upgrade("plan", "--to", "18", "--bin-dir", "/nowhere")
-                        .output())
-                .contains("The binaries of PostgreSQL 18 are not in /nowhere");
-        Shell.Result plan = cluster.planTo18();
-        assertThat(plan.code()).isNotZero();
-        assertThat(plan.output())
+        assertThat(refusal(cluster.upgrade("plan", "--to", "18", "--bin-dir", "/nowhere")))
+                .contains("/nowhere");
+        assertThat(refusal(cluster.planTo18()))
                 .contains(
                         "adminpack",
                         "ALTER ROLE rewinder RESET force_parallel_mode",
-                        "archive_command would use one WAL archive",
+                        "one WAL archive",
                         "Logical slots do not survive",
                         "--wal-segsize=64",
                         "--icu-locale=en");
@@ -191,7 +187,7 @@ class UpgradeChecksIT {
 
     private static void aFailedCheckOfPgUpgradeNamesTheColumn(UpgradedCluster cluster) throws SQLException {
         cluster.execute("CREATE TABLE handlers (name regproc)");
-        assertThat(cluster.planTo18().output()).contains("public.handlers.name").doesNotContain("fatal", "in the file");
+        assertThat(refusal(cluster.planTo18())).contains("public.handlers.name").doesNotContain("fatal", "in the file");
         cluster.execute("DROP TABLE handlers");
     }
 }

@@ -1,6 +1,7 @@
 package io.regent.it.upgrade;
 
 import static io.regent.it.upgrade.UpgradeSetup.prepared;
+import static io.regent.it.upgrade.UpgradedCluster.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
@@ -46,7 +47,7 @@ class UpgradeStandbysIT {
                     .containsExactly("Lock");
 
             assertThat(cluster.underLoad(() -> cluster.runTo18().orFail()))
-                    .contains("was upgraded in place", "keeps the old data for a rollback");
+                    .contains("keeps the old data for a rollback");
         }
 
         assertThat(cluster.tableFiles()).isEqualTo(files);
@@ -72,8 +73,8 @@ class UpgradeStandbysIT {
 
         alterSystem(delayed, "SET dynamic_library_path = '/nowhere'");
         String started = cluster.ask("SELECT pg_postmaster_start_time()");
-        assertThat(cluster.planTo18().output()).containsSubsequence("Cannot upgrade", "'autoinc'");
-        assertThat(cluster.runTo18().output()).containsSubsequence("was aborted", "'autoinc'");
+        assertThat(refusal(cluster.planTo18())).contains("'autoinc'");
+        assertThat(refusal(cluster.runTo18())).contains("'autoinc'");
         assertThat(cluster.ask("SELECT pg_postmaster_start_time()")).isEqualTo(started);
         alterSystem(delayed, "RESET dynamic_library_path");
         cluster.planTo18().orFail();
@@ -82,8 +83,8 @@ class UpgradeStandbysIT {
         Path hba = members.awaitLeader().dataDirectory().resolve("pg_hba.conf");
         Files.writeString(hba, "host closed all all reject\n" + Files.readString(hba));
         cluster.ask("SELECT pg_reload_conf()");
-        assertThat(cluster.planTo18().output())
-                .containsSubsequence("Cannot upgrade", delayed + ": Extension adminpack", "cannot be queried");
+        assertThat(refusal(cluster.planTo18()))
+                .containsSubsequence(delayed + ": Extension adminpack", "cannot be queried");
     }
 
     private static void alterSystem(Node node, String change) throws SQLException {

@@ -95,6 +95,12 @@ final class UpgradedCluster {
         return upgrade("plan", "--to", "18", "--bin-dir", UpgradeSetup.binDir(18));
     }
 
+    /** The output of a command that must have been refused or aborted. */
+    static String refusal(Shell.Result result) {
+        assertThat(result.code()).as(result.output()).isEqualTo(1);
+        return result.output();
+    }
+
     void execute(String sql) throws SQLException {
         try (var connection = Sql.connect(members.awaitLeader())) {
             Sql.execute(connection, sql);

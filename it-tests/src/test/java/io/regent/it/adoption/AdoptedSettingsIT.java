@@ -1,7 +1,6 @@
 package io.regent.it.adoption;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
 import io.regent.it.harness.Clusters;
@@ -97,7 +96,6 @@ class AdoptedSettingsIT {
     @FullRun.Only
     void a_hardened_server_admits_slot_synchronization_and_only_its_physical_slots_become_permanent()
             throws IOException {
-        assumeTrue(PostgresVersions.present().containsKey(17), "see .ci/postgres-versions");
         binaries = PostgresVersions.server(17);
         initdb();
         Files.writeString(data.resolve("pg_hba.conf"), "local all postgres trust\nhost all postgres samehost trust\n");
@@ -157,7 +155,6 @@ class AdoptedSettingsIT {
     @ValueSource(ints = {13, 19})
     @FullRun.Only
     void the_final_check_accepts_the_files_of_each_version(int version) throws IOException {
-        assumeTrue(PostgresVersions.present().containsKey(version), "see .ci/postgres-versions");
         binaries = PostgresVersions.server(version);
         initdb();
         append(

@@ -1,10 +1,8 @@
 package io.regent.it.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
-import io.regent.ToolCache;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.SetupHost;
 import io.regent.it.harness.Shell;
@@ -83,9 +81,7 @@ class BackupSetupIT {
 
     @Test
     void s3_credentials_reach_a_later_member_and_nothing_public() throws Exception {
-        Path weed = ToolCache.folder("seaweedfs").resolve("bin/weed");
-        assumeTrue(Files.isExecutable(weed), "see .ci/backup-tools");
-        var s3 = new S3Server(clusters.workspace(), weed.toString());
+        var s3 = new S3Server(clusters.workspace(), UnpackedTools.seaweedFs());
         String secret = Objects.requireNonNull(S3Server.credentials().get("AWS_SECRET_ACCESS_KEY"));
         SetupHost a = host("a");
         String token = SetupHost.tokens(a.init(TTL).orFail()).getFirst();

@@ -2,7 +2,6 @@ package io.regent.it.restore;
 
 import static io.regent.it.restore.RestoredCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
 import io.regent.it.backup.Barman;
@@ -72,7 +71,6 @@ class DisasterRecoveryIT {
     @Test
     @FullRun.Only
     void a_backup_of_another_version_without_the_agents_role_is_restored_with_its_own_binaries() throws Exception {
-        assumeThat(PostgresVersions.present()).as("see .ci/postgres-versions").containsKeys(13, 17);
         prepare(1, SettingsOfCluster.QUICK.asInitMakesIt().with(PostgresVersions.server(13)));
         start(new PgBackRest(clusters.workspace(), cluster, Repository.WATCH_ONLY));
         repository.backUp();

@@ -2,7 +2,6 @@ package io.regent.it.restore;
 
 import static io.regent.it.restore.RestoredCluster.PATIENCE;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.harness.Account;
@@ -10,6 +9,7 @@ import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.WaitFor;
+import io.regent.postgres.Prerequisite;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
@@ -26,11 +26,11 @@ class FullDiskIT {
     @Test
     void a_disk_that_fills_half_way_costs_the_copy_and_not_the_primary() throws Exception {
         Path volume = Files.createDirectory(clusters.workspace().path("volume"));
-        assumeTrue(
-                Shell.run("mount", "-t", "tmpfs", "-o", "size=400m", "tmpfs", volume.toString())
-                                .code()
-                        == 0,
-                "a volume of its own needs root");
+        Shell.Result mounted = Shell.run("mount", "-t", "tmpfs", "-o", "size=400m", "tmpfs", volume.toString());
+        Prerequisite.require(
+                mounted.code() == 0,
+                "to mount a tmpfs (%s)".formatted(mounted.output().strip()),
+                "run it as root");
         clusters.workspace().closing(() -> Shell.run("umount", "-l", volume.toString()));
         Account.own(volume);
         var cluster = clusters.prepared(1);

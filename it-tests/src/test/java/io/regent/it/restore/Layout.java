@@ -5,13 +5,14 @@ import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Workspace;
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Where the members keep their files. Only root can mount volumes; for others they are ordinary directories. */
+/** Where the members keep their files. Each layout but the plain one mounts volumes, and so needs root. */
 public enum Layout {
     PLAIN,
     MOUNT_POINT,
@@ -57,13 +58,13 @@ public enum Layout {
         Files.createDirectory(directory);
         Shell.Result mounted =
                 Shell.run("mount", "-t", "tmpfs", "-o", "size=4g,mode=700", "tmpfs", directory.toString());
-        if (mounted.code() == 0) {
-            workspace.closing(() -> Shell.run("umount", "-l", directory.toString()));
-            workspace.closing(() -> RestoredCluster.killCopy(node));
-            workspace.closing(node);
-        } else {
-            System.out.printf("%s stays an ordinary directory: %s%n", directory, mounted.output());
-        }
+        Prerequisite.require(
+                mounted.code() == 0,
+                "to mount a tmpfs (%s)".formatted(mounted.output().strip()),
+                "run it as root");
+        workspace.closing(() -> Shell.run("umount", "-l", directory.toString()));
+        workspace.closing(() -> RestoredCluster.killCopy(node));
+        workspace.closing(node);
         Account.own(directory);
         return directory;
     }

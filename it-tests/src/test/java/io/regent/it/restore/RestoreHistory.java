@@ -1,14 +1,13 @@
 package io.regent.it.restore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
-import io.regent.ToolCache;
 import io.regent.it.backup.Barman;
 import io.regent.it.backup.PgBackRest;
 import io.regent.it.backup.Repository;
 import io.regent.it.backup.S3Server;
 import io.regent.it.backup.StreamingBarman;
+import io.regent.it.backup.UnpackedTools;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
@@ -73,35 +72,21 @@ final class RestoreHistory {
                         + workspace.path("repo2");
         String asynchronous = "archive-async=y\nlog-path=" + workspace.path(".").normalize();
         return switch (Math.floorMod(seed, REPOSITORIES)) {
-            case 1 -> PgBackRest.watched(workspace, cluster, newest("pgbackrest"), twoRepositories);
-            case 2 -> Barman.watched(workspace, cluster, newest("barman"));
+            case 1 -> PgBackRest.watched(workspace, cluster, UnpackedTools.newestPgBackRest(), twoRepositories);
+            case 2 -> Barman.watched(workspace, cluster, UnpackedTools.newestBarman());
             case 3 -> PgBackRest.watched(workspace, cluster, "pgbackrest", asynchronous);
             case 4 -> PgBackRest.watched(workspace, cluster, "pgbackrest", twoRepositories);
             case 5 -> Barman.watched(workspace, cluster, "barman");
-            case 6 -> PgBackRest.watched(workspace, cluster, newest("pgbackrest"), asynchronous);
+            case 6 -> PgBackRest.watched(workspace, cluster, UnpackedTools.newestPgBackRest(), asynchronous);
             case 7 -> new StreamingBarman(workspace, cluster, "barman");
             case 8 -> onS3(workspace, "pgbackrest");
-            default -> onS3(workspace, newest("pgbackrest"));
+            default -> onS3(workspace, UnpackedTools.newestPgBackRest());
         };
     }
 
     private Repository onS3(Workspace workspace, String program) {
         return PgBackRest.watched(
-                workspace,
-                cluster,
-                program,
-                new S3Server(workspace, unpacked("seaweedfs", "weed")).pgBackRestOptions());
-    }
-
-    private static String newest(String tool) {
-        return unpacked(tool, tool);
-    }
-
-    private static String unpacked(String tool, String program) {
-        assumeThat(ToolCache.folder(tool).resolve("complete"))
-                .as("%s, which .ci/backup-tools unpacks where it can be had", tool)
-                .exists();
-        return ToolCache.folder(tool).resolve("bin").resolve(program).toString();
+                workspace, cluster, program, new S3Server(workspace, UnpackedTools.seaweedFs()).pgBackRestOptions());
     }
 
     void play(int restores) throws IOException, SQLException {

@@ -3,7 +3,6 @@ package io.regent.it.restore;
 import static io.regent.it.restore.RestoredCluster.PATIENCE;
 import static io.regent.it.restore.RestoredCluster.askCopy;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
 import io.regent.it.harness.Account;
@@ -111,7 +110,6 @@ class RestoreLayoutsIT {
     @FullRun.Only
     void old_data_outlast_a_rewind_and_a_reinit_and_enter_no_backup(int version, String format, boolean rewinds)
             throws Exception {
-        assumeTrue(PostgresVersions.present().containsKey(version), "PostgreSQL " + version + " cannot be had here");
         Path programs = PostgresVersions.server(version);
         var cluster = start(programs, 2);
         var restored = new RestoredCluster(clusters.workspace(), cluster);

@@ -3,7 +3,6 @@ package io.regent.it.restore;
 import static io.regent.it.restore.RestoredCluster.PATIENCE;
 import static io.regent.it.restore.RestoredCluster.askCopy;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
 import io.regent.it.harness.Account;
@@ -35,7 +34,6 @@ class RestoreVariantsIT {
     @CsvSource({"13, directory", "17, command", "18, directory", "19, create_replica_methods"})
     void plain_base_backups_are_restored(int version, String way) throws Exception {
         FullRun.onlyUnless(version == 18);
-        assumeTrue(PostgresVersions.present().containsKey(version), "PostgreSQL " + version + " cannot be had here");
         Path programs = PostgresVersions.server(version);
         var cluster = ProcessCluster.prepare(
                 clusters.workspace(),

@@ -1,7 +1,6 @@
 package io.regent.it.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FullRun;
 import io.regent.Spec;
@@ -18,6 +17,7 @@ import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Workspace;
 import io.regent.it.harness.Writer;
 import io.regent.postgres.PostgresVersions;
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -90,7 +90,6 @@ class InitAndJoinIT {
     @Test
     @FullRun.Only
     void a_new_cluster_gets_a_major_version_upgrade() throws Exception {
-        assumeTrue(PostgresVersions.present().containsKey(18), "see .ci/postgres-versions");
         SetupHost a = host("a");
         SetupHost b = host("b");
         b.join(a, SetupHost.tokens(a.init(LONG_TTL).orFail()).getFirst()).orFail();
@@ -283,7 +282,7 @@ class InitAndJoinIT {
     @Test
     @FullRun.Only
     void consul_is_an_option() throws Exception {
-        assumeTrue(ConsulAgent.isInstalled());
+        Prerequisite.require(ConsulAgent.isInstalled(), "Consul", ".ci/stores");
         var consul = clusters.workspace().closing(ConsulAgent.start("10s"));
         SetupHost a = host("a");
         SetupHost b = host("b");

@@ -1,7 +1,6 @@
 package io.regent.it.setup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.regent.FreePorts;
 import io.regent.it.harness.Clusters;
@@ -9,6 +8,7 @@ import io.regent.it.harness.Distribution;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.SetupHost;
 import io.regent.it.harness.Shell;
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +35,7 @@ class RunByRootIT {
 
     @BeforeEach
     void prepare() throws IOException {
-        assumeTrue(System.getProperty("user.name").equals("root"));
+        Prerequisite.require(System.getProperty("user.name").equals("root"), "root", "run it as root");
         sh("chmod 755 . && mkdir -m 755 root && mkdir -m 700 private && mkdir -m 1777 markers"
                 + " && install -d -o postgres postgres");
         Files.writeString(top.resolve("root/note"), """

@@ -5,7 +5,6 @@ import static io.regent.it.upgrade.UpgradeSetup.prepared;
 import static io.regent.it.upgrade.UpgradeSetup.scheduleBackups;
 import static io.regent.it.upgrade.UpgradedCluster.refusal;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
 import io.regent.ctl.InProcessRegentctl;
@@ -141,18 +140,18 @@ class UpgradeBackupsIT {
         awaitListed(members, "Newest backup: " + after);
     }
 
+    /** The pgBackRest of neither Debian 12 nor Debian 13 knows PostgreSQL 19. */
     @Test
     @FullRun.Only
     void a_pgbackrest_that_is_too_old_is_refused() {
-        assumeThat(Shell.run("pgbackrest", "version").output()).startsWith("pgBackRest 2.4");
         var members = prepared(clusters, 15, 1);
         var repository = new PgBackRest(clusters.workspace(), members, Repository.WATCH_ONLY);
         members.startAgents();
         repository.open();
 
-        Shell.Result plan = InProcessRegentctl.run(members, "upgrade", "plan", "--to", "18", "--bin-dir", binDir(18));
+        Shell.Result plan = InProcessRegentctl.run(members, "upgrade", "plan", "--to", "19", "--bin-dir", binDir(19));
 
-        assertThat(refusal(plan)).contains("pgBackRest does not support PostgreSQL 18");
+        assertThat(refusal(plan)).contains("pgBackRest does not support PostgreSQL 19");
     }
 
     @Test

@@ -6,7 +6,6 @@ import static io.regent.it.upgrade.UpgradeSetup.prepared;
 import static io.regent.it.upgrade.UpgradeSetup.scheduleBackups;
 import static io.regent.it.upgrade.UpgradeSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.regent.FullRun;
 import io.regent.it.backup.Repository;
@@ -19,6 +18,7 @@ import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Product;
 import io.regent.it.harness.Shell;
 import io.regent.it.restore.Layout;
+import io.regent.postgres.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -154,9 +154,10 @@ class UpgradeIT {
         repository.open();
         Map<Node, String> files = cluster.tableFiles();
 
-        cluster.upgrade("rehearse", "--to", "18", "--mode", "swap").orFail();
-        cluster.underLoad(() -> cluster.upgrade("run", "--to", "18", "--mode", "swap", "--keep", "none", "--force")
-                .orFail());
+        cluster.upgrade("rehearse", "--to", "18", "--bin-dir", binDir(18), "--mode", "swap")
+                .orFail();
+        cluster.underLoad(
+                () -> cluster.runTo18("--mode", "swap", "--keep", "none").orFail());
         cluster.upgrade("finish", "--force").orFail();
         cluster.assertHealthy(18);
         assertThat(cluster.tableFiles()).isEqualTo(files);
@@ -211,9 +212,10 @@ class UpgradeIT {
                 "-c",
                 "truncate --size=2G \"$0.xfs\" && /sbin/mkfs.xfs -q \"$0.xfs\" && mount -o loop \"$0.xfs\" \"$0\" && chmod 700 \"$0\"",
                 data);
-        assumeThat(mounted.code())
-                .as("needs root and XFS: %s", mounted.output())
-                .isZero();
+        Prerequisite.require(
+                mounted.code() == 0,
+                "to mount XFS on a loop device (%s)".formatted(mounted.output().strip()),
+                "apt install xfsprogs, and run it as root");
         clusters.workspace().closing(() -> Shell.run("umount", "-l", data));
         clusters.workspace().closing(node);
         Account.own(node.dataDirectory());

@@ -1,11 +1,9 @@
 package io.regent.it.upgrade;
 
-import static org.assertj.core.api.Assumptions.assumeThat;
-
-import io.regent.ToolCache;
 import io.regent.ctl.InProcessRegentctl;
 import io.regent.it.backup.PgBackRest;
 import io.regent.it.backup.Repository;
+import io.regent.it.backup.UnpackedTools;
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.ProcessCluster;
@@ -39,7 +37,6 @@ final class UpgradeSetup {
     }
 
     static SettingsOfCluster settings(int version) {
-        assumeThat(PostgresVersions.present()).as("see .ci/postgres-versions").containsKeys(version, 17, 18);
         return SettingsOfCluster.LONG_LEASE.asInitMakesIt().with(PostgresVersions.server(version));
     }
 
@@ -59,11 +56,7 @@ final class UpgradeSetup {
 
     /** Only the newest release knows the newest PostgreSQL. */
     static Repository newestPgBackRest(Workspace workspace, ProcessCluster members) {
-        return PgBackRest.watched(
-                workspace,
-                members,
-                ToolCache.folder("pgbackrest").resolve("bin/pgbackrest").toString(),
-                "");
+        return PgBackRest.watched(workspace, members, UnpackedTools.newestPgBackRest(), "");
     }
 
     static Path executable(Workspace workspace, String name, String commands) throws IOException {

@@ -43,7 +43,7 @@ class UpgradeSlotsIT {
         members.awaitSettled();
         cluster.ask("SELECT pg_create_logical_replication_slot('changes', 'test_decoding')");
         cluster.execute("CREATE TABLE recent AS SELECT generate_series(1, 5000)");
-        String plan = cluster.upgrade("plan", "--to", "18").output();
+        String plan = cluster.planTo18().output();
         assertThat(plan).contains("or drop the slots: changes");
         // Whether the table is an obstacle depends on the installed minor releases.
         if (plan.contains("pg_attver")) {
@@ -55,7 +55,7 @@ class UpgradeSlotsIT {
                 WaitFor.PATIENCE,
                 () -> Files.readString(changes).contains("COMMIT"));
 
-        cluster.underLoad(() -> cluster.upgrade("run", "--to", "18", "--force").orFail());
+        cluster.underLoad(() -> cluster.runTo18().orFail());
         node.stop();
         node.startAgent(Map.of("PATH", "/usr/bin:/bin"));
         members.awaitSettled();

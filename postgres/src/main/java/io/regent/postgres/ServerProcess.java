@@ -93,7 +93,7 @@ public interface ServerProcess {
      */
     List<String> titles();
 
-    /** Whether a postmaster runs on the data directory. */
+    /** Whether a postmaster runs on the data directory. True while the process table cannot be read. */
     boolean isAlive();
 
     /**
@@ -104,6 +104,6 @@ public interface ServerProcess {
         return backendsAlive();
     }
 
-    /** Whether any process of the server other than the postmaster lives, which might still commit. */
+    /** Whether any process of the server other than the postmaster lives, which might still commit. True while the process table cannot be read. */
     boolean backendsAlive();
 }

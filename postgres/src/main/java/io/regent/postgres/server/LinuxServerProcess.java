@@ -152,22 +152,34 @@ public final class LinuxServerProcess implements ServerProcess {
 
     @Override
     public boolean isAlive() {
-        return pid().isPresent();
+        return postmaster().isPresent()
+                || mayHave(living -> postmasterAmong(living).isPresent());
     }
 
     @Override
     public boolean backendsAlive() {
-        return !backends().isEmpty();
+        return mayHave(living -> !backends(living).isEmpty());
     }
 
     @Override
     public boolean sessionsAlive() {
-        return backends().stream().anyMatch(entry -> !ProcessTitle.isAuxiliary(ProcessTable.title(entry.pid())));
+        return mayHave(living -> backends(living).stream()
+                .anyMatch(entry -> !ProcessTitle.isAuxiliary(ProcessTable.title(entry.pid()))));
     }
 
     /** Whether neither a postmaster nor any other process of the server lives; one look at the process table. */
     public boolean isGone() {
-        return living().isEmpty();
+        return !mayHave(living -> !living.isEmpty());
+    }
+
+    boolean canReadProcessTable() {
+        return scan().complete();
+    }
+
+    /** Only a complete scan proves that a process is gone. The leader lease is released, and fencing disarmed, on that proof. */
+    private boolean mayHave(Predicate<List<ProcessTable.Entry>> wanted) {
+        ProcessTable.Scan scan = scan();
+        return !scan.complete() || wanted.test(scan.entries());
     }
 
     /**
@@ -182,8 +194,7 @@ public final class LinuxServerProcess implements ServerProcess {
     }
 
     /** Everything but the postmaster. */
-    private List<ProcessTable.Entry> backends() {
-        List<ProcessTable.Entry> living = living();
+    private List<ProcessTable.Entry> backends(List<ProcessTable.Entry> living) {
         OptionalLong postmaster = postmasterAmong(living);
         return living.stream()
                 .filter(entry -> postmaster.isEmpty() || entry.pid() != postmaster.getAsLong())
@@ -250,7 +261,12 @@ public final class LinuxServerProcess implements ServerProcess {
      * @return how many there were
      */
     public int endOrphans() {
-        List<ProcessTable.Entry> living = living();
+        ProcessTable.Scan scan = scan();
+        if (!scan.complete()) {
+            // The children of a postmaster that the scan has missed would pass for orphans.
+            return 0;
+        }
+        List<ProcessTable.Entry> living = scan.entries();
         Set<Long> present = living.stream().map(ProcessTable.Entry::pid).collect(Collectors.toSet());
         List<ProcessTable.Entry> orphans = living.stream()
                 .filter(entry -> !present.contains(entry.parent()))
@@ -261,11 +277,16 @@ public final class LinuxServerProcess implements ServerProcess {
     }
 
     private List<ProcessTable.Entry> living() {
+        return scan().entries();
+    }
+
+    private ProcessTable.Scan scan() {
         Optional<ProcessTable.Entry> start = startingEntry();
-        Stream<ProcessTable.Entry> others = ProcessTable.named(names).stream()
+        ProcessTable.Scan named = ProcessTable.named(names);
+        Stream<ProcessTable.Entry> others = named.entries().stream()
                 .filter(entry -> start.isEmpty() || start.get().pid() != entry.pid())
                 .filter(entry -> entry.worksIn(directory) || isAdopted(entry) || isChildOfAdopted(entry));
-        return Stream.concat(start.stream(), others).toList();
+        return new ProcessTable.Scan(Stream.concat(start.stream(), others).toList(), named.complete());
     }
 
     private boolean isAdopted(ProcessTable.Entry entry) {

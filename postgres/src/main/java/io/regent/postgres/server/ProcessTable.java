@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -48,6 +49,13 @@ final class ProcessTable {
         }
     }
 
+    /**
+     * The result of a search.
+     *
+     * @param complete false if processes may be missing, because the agent or the host is out of file descriptors
+     */
+    record Scan(List<Entry> entries, boolean complete) {}
+
     private ProcessTable() {}
 
     /** The process, unless it is gone or a zombie. */
@@ -69,11 +77,20 @@ final class ProcessTable {
     }
 
     /** Every living process with one of the names. A machine may have thousands of others, and of these only the name is read. */
-    static List<Entry> named(Set<String> names) {
-        return pids().filter(pid -> isNamed(pid, names))
-                .mapToObj(ProcessTable::find)
-                .flatMap(Optional::stream)
-                .toList();
+    static Scan named(Set<String> names) {
+        long[] pids = pids().toArray();
+        var entries = new ArrayList<Entry>();
+        boolean complete = pids.length > 0;
+        for (long pid : pids) {
+            try {
+                if (names.contains(read(pid, "comm", COMMAND_LENGTH).strip())) {
+                    parse(read(pid, "stat")).ifPresent(entries::add);
+                }
+            } catch (IOException e) {
+                complete = complete && canReadOwnEntry();
+            }
+        }
+        return new Scan(List.copyOf(entries), complete);
     }
 
     private static LongStream pids() {
@@ -83,9 +100,10 @@ final class ProcessTable {
                 .mapToLong(Long::parseLong);
     }
 
-    private static boolean isNamed(long pid, Set<String> names) {
-        try {
-            return names.contains(read(pid, "comm", COMMAND_LENGTH).strip());
+    /** Tells a process that has exited, or is hidden, from a failure to open any file. The exception is the same for both. */
+    private static boolean canReadOwnEntry() {
+        try (var stream = new FileInputStream(PROC + "self/comm")) {
+            return stream.read() >= 0;
         } catch (IOException e) {
             return false;
         }

@@ -109,6 +109,10 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
             return new Outcome.Failed("PostgreSQL is running in single-user mode in %s (PID %d); wait for it to exit"
                     .formatted(settings.dataDir(), running.get().pid()));
         }
+        if (running.isEmpty() && !process.canReadProcessTable()) {
+            return new Outcome.Failed(
+                    "cannot stop PostgreSQL: /proc cannot be read. Check whether the agent or this host is out of file descriptors");
+        }
         if (running.isEmpty()) {
             process.starting().ifPresent(start -> Kernel.signal(start.pid(), Kernel.KILL));
         }

@@ -6,6 +6,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The request to leave recovery: the file and the signal that {@code pg_ctl promote} uses.
@@ -16,28 +18,40 @@ import java.time.Duration;
  */
 final class PromotionRequest implements AutoCloseable {
 
+    private static final Logger LOG = LoggerFactory.getLogger(PromotionRequest.class);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
 
     private final Path file;
     private final long postmaster;
     private Duration pause = Duration.ofMillis(10);
     private ConditionWait next = ConditionWait.of(Duration.ZERO);
+    private boolean made;
 
     PromotionRequest(DataDirectory data, long postmaster) {
         this.file = data.file("promote");
         this.postmaster = postmaster;
     }
 
-    /** @throws UncheckedIOException when the file cannot be written */
+    /**
+     * Does nothing on an interrupted thread. That thread may have been blocked for so long that a demotion has replaced the promotion, and has
+     * restarted the server as a standby without fencing.
+     *
+     * @throws UncheckedIOException when the file cannot be written for the first request
+     */
     void makeIfDue() {
-        if (!next.isOver()) {
+        if (!next.isOver() || Thread.currentThread().isInterrupted()) {
             return;
         }
         try {
             Files.write(file, new byte[0]);
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot request the promotion of PostgreSQL", e);
+            // PostgreSQL goes on with a request that it has taken. After a failure the lease would be released.
+            if (!made) {
+                throw new UncheckedIOException("cannot request the promotion of PostgreSQL", e);
+            }
+            LOG.debug("Cannot repeat the promotion request", e);
         }
+        made = true;
         Kernel.signal(postmaster, Kernel.USR1);
         next = ConditionWait.of(pause);
         Duration longer = pause.multipliedBy(2);

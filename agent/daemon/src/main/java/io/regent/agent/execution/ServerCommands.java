@@ -45,8 +45,11 @@ final class ServerCommands {
 
     private static final Logger LOG = LoggerFactory.getLogger(ServerCommands.class);
 
-    /** A promotion has no timeout: it ends when PostgreSQL leaves recovery, or when the lease is lost and a demotion cancels it. */
-    private static final Duration UNLIMITED = Duration.ofDays(1);
+    /**
+     * A promotion has no timeout: it ends when PostgreSQL leaves recovery, or when a demotion cancels it. PostgreSQL would go on with a promotion
+     * whose task has ended, while the HA cycle takes it for a standby and disarms fencing.
+     */
+    private static final Duration UNLIMITED = Duration.ofDays(36_500);
     /** How long the cleanup after a failed bootstrap may delay the agent's exit. */
     private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(30);
 
@@ -413,12 +416,14 @@ final class ServerCommands {
         };
     }
 
-    /** Allows the watchdog to be disabled only if PostgreSQL has really stopped. */
+    /** Allows the watchdog to be disabled only if PostgreSQL has really stopped. A stop that has timed out is a failed demotion. */
     private Outcome releaseWatchdogIfStopped(Outcome stopped) {
         if (stopped instanceof Outcome.Done) {
             leadership.nothingCanCommit();
         }
-        return stopped;
+        return stopped instanceof Outcome.StillUnderWay
+                ? new Outcome.Failed("PostgreSQL is still shutting down. See the server log")
+                : stopped;
     }
 
     /**

@@ -101,6 +101,8 @@ final class ServerWatcher {
                                 TOO_SLOW,
                                 false),
                         last.control());
+            // The old answer proves nothing: a standby may have been promoted since.
+            case Running _ -> new Sight(new UnreadableData(TOO_SLOW), Optional.empty());
             // the refusal was an answer, and now there is none
             case Unresponsive before
             when before.loginFailure().isPresent() ->
@@ -115,7 +117,7 @@ final class ServerWatcher {
             case Stopped(ControlData control)
             when processesLive() ->
                 new Sight(new Starting(control, control.isFromPrimary() ? Role.PRIMARY : Role.STANDBY), last.control());
-            case Running _, Starting _, Stopped _, Unresponsive _, UnreadableData _ -> last;
+            case Starting _, Stopped _, Unresponsive _, UnreadableData _ -> last;
         };
     }
 

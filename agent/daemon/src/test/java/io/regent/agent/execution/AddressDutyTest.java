@@ -10,6 +10,7 @@ import io.regent.agent.fake.Samples;
 import io.regent.agent.view.View;
 import io.regent.settings.values.HostAddress;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -57,6 +58,16 @@ class AddressDutyTest {
         assertThat(node.key("leader")).isEmpty();
         assertThat(thereWhenReleased).isNotEmpty();
         assertThat(thereWhenReleased.getLast()).isFalse();
+    }
+
+    @Test
+    void it_is_added_when_the_promotion_ends_however_long_that_takes() {
+        node.postgres.is(Samples.standby(1));
+        node.postgres.promotionTakes(Duration.ofDays(7));
+
+        given.performer.carryOut(new Action.Promote(), given.leading());
+
+        Await.until(() -> node.addresses.lifetime(ADDRESS).isPresent());
     }
 
     @Test

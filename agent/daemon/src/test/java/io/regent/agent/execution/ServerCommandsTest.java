@@ -198,6 +198,18 @@ class ServerCommandsTest extends PerformerUnderTest {
                         "PostgreSQL processes are still running after SIGKILL. Check this host for hung storage"));
     }
 
+    @Test
+    void a_demotion_whose_stop_has_timed_out_has_failed() {
+        node.postgres.is(Samples.primary(1));
+        node.postgres.ends("stop", new Outcome.StillUnderWay());
+
+        carryOut(new Action.Demote(Demotion.TO_STANDBY_CLUSTER), given.leading());
+
+        assertThat(node.slot.look())
+                .isEqualTo(new BackgroundWork.Failed(
+                        Task.DEMOTE, "PostgreSQL is still shutting down. See the server log"));
+    }
+
     @Spec("LES-041")
     @Test
     void a_later_trigger_joins_the_demotion_that_is_under_way() {

@@ -80,6 +80,7 @@ public final class FakePostgres implements Postgres {
     private volatile Optional<SortedSet<String>> soundSlots = Optional.empty();
     private volatile Optional<PostgresSettings> settings = Optional.empty();
     private volatile List<String> refusedParameters = List.of();
+    private volatile Duration promotionTime = Duration.ZERO;
     private volatile boolean archives;
     private volatile int backlog;
     private volatile boolean walSenderHangs;
@@ -137,6 +138,11 @@ public final class FakePostgres implements Postgres {
     /** A fast stop gets no further than the shutdown checkpoint, because a standby does not confirm it. */
     public void hasHungWalSender() {
         walSenderHangs = true;
+    }
+
+    /** A promotion with a shorter timeout returns while the server is still in recovery. */
+    public void promotionTakes(Duration time) {
+        promotionTime = time;
     }
 
     /** How the method ends from now on; {@link Outcome.Done} unless told else. */
@@ -251,7 +257,8 @@ public final class FakePostgres implements Postgres {
 
     @Override
     public Outcome promote(Duration timeout) {
-        return call("promote", "");
+        Outcome outcome = call("promote", "");
+        return timeout.compareTo(promotionTime) < 0 ? new Outcome.StillUnderWay() : outcome;
     }
 
     @Override

@@ -58,6 +58,17 @@ class ServerWatcherTest {
         assertThat(lookBriefly()).isEqualTo(new Unresponsive(Role.STANDBY, Samples.STARTED, CONTROL, HANGS, false));
     }
 
+    /** A server that is seen running as a standby is not fenced, and this one may have been promoted since. */
+    @Test
+    void an_old_answer_is_not_repeated_when_the_control_data_are_unknown() {
+        postgres.process().runAs(7);
+        postgres.is(Samples.standby(1));
+        look();
+        postgres.hangsInTheDisk("observe");
+
+        assertThat(lookBriefly()).isEqualTo(new UnreadableData(HANGS));
+    }
+
     /** Whoever took it for a primary would stop it again and again. */
     @Test
     void a_server_that_has_ended_while_its_disk_hangs_is_no_primary_any_more() {

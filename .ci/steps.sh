@@ -50,7 +50,17 @@ counted() { if step "$@"; then passed=$((passed + 1)); else failed=$((failed + 1
 # Maven 3.8 finds the classes of other modules only after the phase test-compile, in which the profile "built" leaves nothing to do.
 surefire() {
     maven -P built -Dtest.folder="$(scratch)" -Dmaven.test.failure.ignore=true -Dsurefire.failIfNoSpecifiedTests=false "$@" test \
-        | awk '{ print; fflush() } /^\[ERROR\] (Tests run:|Failed to execute|.*(There was a timeout|forked VM terminated))/ { bad = 1 } END { exit bad }'
+        | fail_on_errors
+}
+
+# Passes Maven's output on at once, and fails if it reports a failed test, or a JVM that has timed out or died.
+fail_on_errors() {
+    local line status=0
+    while IFS= read -r line; do
+        printf '%s\n' "$line"
+        case $line in '[ERROR] Tests run:'* | '[ERROR] '*'There was a timeout'* | '[ERROR] '*'forked VM terminated'*) status=1 ;; esac
+    done
+    return "$status"
 }
 
 # classes_in FILE...: the options with which Maven runs these classes

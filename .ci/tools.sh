@@ -185,6 +185,16 @@ maven() {
     LC_ALL=C.UTF-8 MAVEN_OPTS="$options ${MAVEN_OPTS:-}" mvn -B -ntp "$@" </dev/null
 }
 
+# Error Prone works with the internals of javac, and .ci/KeptPlugins.java saves it from being loaded for each module (decision 53).
+checked_build() {
+    local package jvm=-Xbootclasspath/a:target/compiler
+    for package in api code comp file main model parser processing tree util; do
+        jvm+=" --add-opens=jdk.compiler/com.sun.tools.javac.$package=ALL-UNNAMED"
+    done
+    "$JAVA_HOME/bin/javac" -Xlint:all -Werror -d target/compiler .ci/KeptPlugins.java \
+        && MAVEN_OPTS=$jvm maven -P checks --fail-at-end test-compile
+}
+
 BUILD_TOOLS=(mvn:maven git:git)
 # All that ./demo and the quick tests need.
 DEMO_TOOLS=("${BUILD_TOOLS[@]}" postgres:postgresql kill:procps)

@@ -16,4 +16,4 @@ jobs:
     uses: ./.github/workflows/run.yml
     with:
       name: test
-      command: ./test
+      command: .ci/run

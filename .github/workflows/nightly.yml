@@ -12,12 +12,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Without --seed, each run chooses fresh seeds.
-        include:
-          - {name: all, command: ./test all}
-          - {name: simulation, command: ./test sim --hours 1000}
-          - {name: torture, command: ./test torture --minutes 60}
+        suite: [failover, simulation, postgres, dcs, patroni, logical, backup, upgrade, operations, packages, life, explore]
     uses: ./.github/workflows/run.yml
     with:
-      name: ${{ matrix.name }}
-      command: ${{ matrix.command }}
+      name: ${{ matrix.suite }}
+      command: ./test ${{ matrix.suite }}

@@ -1,4 +1,4 @@
-# Runs a command for the other workflows. The scripts install what they need, and skip the fewest tests as root on Debian.
+# Runs a command for the other workflows. The scripts install what they need, and most suites need root.
 name: Run
 on:
   workflow_call:
@@ -35,7 +35,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # ./test all builds the previous release from the history.
+          # ./test upgrade builds the previous release from the history.
           fetch-depth: 0
           persist-credentials: false
       - name: Own the checkout, so that Git reads it
@@ -44,6 +44,10 @@ jobs:
         with:
           distribution: temurin
           java-version: 25
+      - name: Install micromamba, for the tools that Debian lacks
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          micromamba-binary-path: /usr/local/bin/micromamba
       - name: Import the signing key, if there is one
         env:
           SIGNING_KEY: ${{ secrets.SIGNING_KEY }}

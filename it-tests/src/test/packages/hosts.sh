@@ -1,7 +1,6 @@
 # Read by what tries the packages on hosts of its own and is called with SYSTEM PACKAGE...: what comes after it is done in a network of its
 # own, and switch_on makes hosts there, copies of the folder SYSTEM whose process 1 is systemd. The commands typed on them are read out of
-# the file $manual, and $address is how clients find the primary. What is typed and answered goes to the standard output. Ends with 77 where this
-# machine cannot have such hosts.
+# the file $manual, and $address is how clients find the primary. What is typed and answered goes to the standard output.
 # shellcheck shell=bash
 if [ "${1:-}" != inside ]; then
     lab=$(mktemp -d "${TMPDIR:-/tmp}/regent-hosts.XXXXXX") && trap 'rm -r "$lab"' EXIT
@@ -19,7 +18,7 @@ export ETCDCTL_DIAL_TIMEOUT=60s ETCDCTL_COMMAND_TIMEOUT=60s
 # Debian's psql is a Perl script that takes longer than the program which it starts.
 for folder in /usr/lib/postgresql/*/bin; do PATH=$folder:$PATH; done
 
-skip() { echo "skipped: $*" && exit 77; }
+lacks() { echo "FAILED: $*. The check needs root on a machine with namespaces and overlay mounts." && exit 1; }
 
 # fail SENTENCE: with what the agents have to say
 fail() {
@@ -84,7 +83,7 @@ all_run() (
 switch_on() {
     local group=/sys/fs/cgroup/${lab##*/}-$1
     mkdir -p "disk-$1" "written-$1" "work-$1" "$group"
-    mount -t overlay -o "lowerdir=$2,upperdir=written-$1,workdir=work-$1" overlay "disk-$1" || skip "no overlay can be mounted here"
+    mount -t overlay -o "lowerdir=$2,upperdir=written-$1,workdir=work-$1" overlay "disk-$1" || lacks "no overlay can be mounted here"
     (
         # each systemd takes the group for its own in which it is started
         echo "$BASHPID" >"$group/cgroup.procs"
@@ -93,7 +92,7 @@ switch_on() {
     ) >"console-$1" 2>&1 </dev/null &
     supervisor[$1]=$!
     wait_for "host $1 to have started" has_started "$1"
-    kill -0 "${supervisor[$1]}" 2>/dev/null || skip "systemd-nspawn does not run here: $(cat "console-$1")"
+    kill -0 "${supervisor[$1]}" 2>/dev/null || lacks "systemd-nspawn does not run here: $(cat "console-$1")"
     nsenter --net --target "$(process_one "$1")" sh -c "ip address add 10.0.0.1$1/24 dev host0 && ip link set host0 up"
 }
 has_started() { ! kill -0 "${supervisor[$1]}" || on "$1" systemctl --quiet is-active multi-user.target; }
@@ -116,11 +115,11 @@ client() {
 }
 
 # ---- the machines, and an etcd
-mount -t tmpfs -o mode=755 tmpfs "$lab" && cd "$lab" || skip "nothing can be mounted here"
-mount -t tmpfs tmpfs /run && mount -t cgroup2 cgroup2 /sys/fs/cgroup || skip "there are no control groups here"
+mount -t tmpfs -o mode=755 tmpfs "$lab" && cd "$lab" || lacks "nothing can be mounted here"
+mount -t tmpfs tmpfs /run && mount -t cgroup2 cgroup2 /sys/fs/cgroup || lacks "there are no control groups here"
 trap leave_nothing EXIT
 # without an address of its own a bridge takes another one whenever a host comes, and those that are there lose the etcd for a while
-ip link set lo up && ip link add lan address 02:00:00:00:00:01 type bridge && ip link set lan up || skip "there is no network to be made here"
+ip link set lo up && ip link add lan address 02:00:00:00:00:01 type bridge && ip link set lan up || lacks "there is no network to be made here"
 for store in 1 2 3; do ip address add "10.0.0.2$store/24" dev lan; done
 # One server has all three addresses of the manual: no try makes etcd fail, and three would hold elections on a busy machine.
 start_etcd() {

@@ -71,16 +71,23 @@ final class AlertDrill {
         this.workspace = workspace;
         this.cluster = ProcessCluster.prepare(
                 workspace, store::section, SettingsOfCluster.QUICK, Collections.nCopies(3, Product.REGENT));
+        for (Node node : cluster.nodes()) {
+            String logical = Files.readString(node.configuration())
+                    .replaceFirst("( +)wal_keep_size:", "$1wal_level: logical\n$0");
+            Files.writeString(node.configuration(), logical + "watchdog: {%s}\n".formatted(NO_WATCHDOG));
+        }
         cluster.startAgents();
         this.prometheus = Prometheus.start(workspace, cluster.nodes(), hurried(rules));
     }
 
-    /** Runs the faults that need the embedded DCS, and returns the alerts that fired. */
+    /** Runs the faults of voters and of logical slots on the embedded DCS, and returns the alerts that fired. */
     static Set<String> onEmbeddedDcs(Workspace workspace, String rules) throws Exception {
         var drill = new AlertDrill(workspace, rules, new AgentsStore(workspace, 3));
         drill.awaitSilence();
         drill.fires("RegentSurvivalGoalUnmet", () -> drill.cluster.configure("{\"survive\": \"site\"}"));
         drill.cluster.configure("{\"survive\": null}");
+        drill.awaitSilence();
+        drill.loseLogicalSlot();
         drill.awaitSilence();
         drill.fires("RegentVoterMissing", drill.cluster.replicas().getFirst()::killBoth);
         return drill.seen;
@@ -192,9 +199,7 @@ final class AlertDrill {
         fires("RegentNoLeader", cluster.etcd()::pause);
         assertThat(cluster.ctl("explain").orFail())
                 .as("what the alert sends people to works without the store")
-                .containsPattern(
-                        second
-                                + " lost the leader lease at [0-9: -]+ because the DCS had been unreachable for .+ s; no member");
+                .containsPattern(second + " lost the leader lease at [^;]*DCS[^;]*; no successor is known");
         cluster.etcd().resume();
         cluster.startAgents();
 
@@ -250,6 +255,25 @@ final class AlertDrill {
         awaitListed("slot drill on %s is invalidated: the WAL that it needs was removed".formatted(leader));
         execute(leader, "SELECT pg_drop_replication_slot('drill')");
         parameter("max_slot_wal_keep_size", "\"-1\"");
+    }
+
+    /** No slot is copied in a pause, so the switchover loses this one. */
+    private void loseLogicalSlot() throws Exception {
+        Node standby = cluster.replicas().getFirst();
+        fires("RegentSlotGap", () -> {
+            cluster.pause();
+            cluster.configure("""
+                    {"regent": {"logical_slot_failover": true},
+                     "slots": {"drill": {"type": "logical", "database": "postgres", "plugin": "test_decoding"}}}""");
+            WaitFor.until(
+                    "doctor to report that no standby has the slot",
+                    PATIENCE,
+                    () -> cluster.ctl("doctor").output().contains("no usable copy"));
+            cluster.ctl("switchover", "--candidate", standby.name(), "--force").orFail();
+            cluster.awaitLeader(standby);
+            cluster.resume();
+        });
+        cluster.ctl("resolve-slot", "drill", "--force").orFail();
     }
 
     private void awaitListed(String report) {

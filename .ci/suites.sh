@@ -16,7 +16,7 @@ suite_of() {
         postgres/* | */SecuredServersIT.java | */VersionsIT.java | */NewerServerSettingsIT.java | */CitusIT.java) echo postgres ;;
         */it/backup/* | */it/restore/* | */InitFromBackupIT.java) echo backup ;;
         */it/upgrade/* | */it/rollout/* | */PreviousReleaseIT.java) echo upgrade ;;
-        */ContainerIT.java | */SystemdIT.java | */SecurityModelIT.java | */LoadedClassesIT.java) echo packages ;;
+        */ContainerIT.java | */SystemdIT.java | */SecurityModelIT.java | */LoadedClassesIT.java | */BuildVersionTest.java | */CheckedBuildIT.java) echo packages ;;
         */AlertRulesIT.java | */ClientsIT.java) echo operations ;;
         */it/interop/* | */ConversionIT.java) echo patroni ;;
         */it/replication/* | */it/fencing/* | */it/torture/* | */DefaultClusterIT.java) echo failover ;;
@@ -65,7 +65,7 @@ provide_for() {
                 openssl:openssl zsh:zsh && .ci/postgres-versions && .ci/stores && .ci/patroni
             ;;
         packages)
-            provide "${CLUSTER_TOOLS[@]}" "${HOST_TOOLS[@]}" "${SYSTEMD_TOOLS[@]}" "${PATRONI_TOOLS[@]}" pgbackrest:pgbackrest \
+            provide "${CLUSTER_TOOLS[@]}" "${HOST_TOOLS[@]}" "${SYSTEMD_TOOLS[@]}" "${PATRONI_TOOLS[@]}" "${PACKAGE_TOOLS[@]}" pgbackrest:pgbackrest \
                 && .ci/postgres-versions && .ci/container-base && .ci/patroni
             ;;
         life) provide prometheus:prometheus ip:iproute2 mmdebstrap:mmdebstrap "${SYSTEMD_TOOLS[@]}" && unpack_once life-trixie life_system ;;

@@ -153,7 +153,6 @@ provide_jdk() {
 present() {
     case $1 in
         python3-*) /usr/bin/python3 -c "import ${1#python3-}" 2>/dev/null ;;
-        kill) type -P kill >/dev/null ;;
         postgres) compgen -G '/usr/lib/postgresql/*/bin/postgres' >/dev/null || command -v postgres >/dev/null ;;
         *) command -v "$1" >/dev/null || [ -x "/usr/sbin/$1" ] || [ -x "/usr/lib/podman/$1" ] ;;
     esac
@@ -197,14 +196,14 @@ checked_build() {
 
 BUILD_TOOLS=(mvn:maven git:git)
 # All that ./demo and the quick tests need.
-DEMO_TOOLS=("${BUILD_TOOLS[@]}" postgres:postgresql kill:procps)
+DEMO_TOOLS=("${BUILD_TOOLS[@]}" postgres:postgresql)
 LINT_TOOLS=(shellcheck:shellcheck)
 PACKAGE_TOOLS=(dh:debhelper dpkg-buildpackage:dpkg-dev fakeroot:fakeroot rpmbuild:rpm lowdown:lowdown zip:zip unzip:unzip jq:jq)
 SIGNING_TOOLS=(gpg:gpg gpg-agent:gpg-agent apt-ftparchive:apt-utils createrepo_c:createrepo-c)
 # What the packages are checked with.
 CHECK_TOOLS=(lintian:lintian rpmlint:rpmlint mmdebstrap:mmdebstrap ip:iproute2 cpio:cpio dnf:dnf systemd-nspawn:systemd-container etcd:etcd-server etcdctl:etcd-client psql:postgresql-client
     python3-http.server:python3 gpgv:gpgv "${SIGNING_TOOLS[@]}")
-CLUSTER_TOOLS=(postgres:postgresql etcd:etcd-server etcdctl:etcd-client)
+CLUSTER_TOOLS=(postgres:postgresql etcd:etcd-server etcdctl:etcd-client ps:procps)
 # What the console is looked at with.
 BROWSER_TOOLS=(chromium:chromium)
 # What hosts made of namespaces need; they need root, too, see .ci/isolated.
@@ -292,6 +291,6 @@ programs=it-tests/target
 
 # run_main CLASS ARGUMENT...: becomes a program of it-tests, so that Ctrl-C reaches it and its exit code is ours; within=(COMMAND...) runs it
 run_main() {
-    exec "${within[@]}" "$JAVA_HOME/bin/java" -Xmx128m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
+    LC_ALL=C.UTF-8 exec "${within[@]}" "$JAVA_HOME/bin/java" -Xmx128m -XX:+UseSerialGC --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow \
         -cp "$programs/classes:$(cat "$programs/test.classpath")" "$@"
 }

@@ -1,9 +1,11 @@
 package io.regent.it;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.regent.FullRun;
 import io.regent.it.harness.Shell;
+import io.regent.postgres.Prerequisite;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -79,9 +81,8 @@ class BuildVersionTest {
             })
     void package_managers_take_each_later_build_for_an_update(String isOlder) {
         String tool = isOlder.split(" ", 2)[0];
-        assumeThat(run("command -v " + tool + " || :"))
-                .as("the program " + tool)
-                .isNotEmpty();
+        FullRun.onlyUnless(tool.equals("dpkg") && Files.exists(Path.of("/etc/debian_version")));
+        Prerequisite.require(shell("command -v " + tool).code() == 0, tool, "apt install " + tool);
         List<String> versions = List.of(
                 "0.2.0",
                 "0.3.0",

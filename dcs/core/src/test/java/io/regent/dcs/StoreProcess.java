@@ -1,5 +1,6 @@
 package io.regent.dcs;
 
+import io.regent.Kill;
 import io.regent.Standstill;
 import io.regent.ToolCache;
 import io.regent.postgres.Prerequisite;
@@ -141,10 +142,9 @@ public final class StoreProcess implements AutoCloseable {
     }
 
     private void signal(String signal) {
-        output(List.of(
-                "kill",
-                "-" + signal,
-                Long.toString(Objects.requireNonNull(process).pid())));
+        if (!Kill.send(signal, Objects.requireNonNull(process).pid())) {
+            throw new IllegalStateException(name + " has ended");
+        }
     }
 
     private void end() {

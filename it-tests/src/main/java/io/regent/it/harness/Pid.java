@@ -1,5 +1,6 @@
 package io.regent.it.harness;
 
+import io.regent.Kill;
 import io.regent.Standstill;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,8 +50,7 @@ public record Pid(long number) {
 
     /** Returns when the process no longer runs, if that is what the signal is for. */
     public void send(Signal signal) {
-        // The shell's own kill, because a minimal Debian has no /bin/kill.
-        Shell.run("sh", "-c", "kill -s %s %d".formatted(signal, number));
+        Kill.send(signal.name(), number);
         if (signal == Signal.STOP) {
             Standstill.await(number);
         }

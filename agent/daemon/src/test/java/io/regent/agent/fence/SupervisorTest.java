@@ -3,6 +3,7 @@ package io.regent.agent.fence;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Await;
+import io.regent.Kill;
 import io.regent.Spec;
 import io.regent.agent.clock.BootTimeClock;
 import io.regent.dcs.Deadline;
@@ -251,12 +252,12 @@ class SupervisorTest {
     void a_supervisor_that_does_not_read_blocks_nobody_and_then_believes_the_last_word() throws Exception {
         startSupervisor();
         long pid = server.supervisors().getFirst().pid();
-        new ProcessBuilder("kill", "-STOP", Long.toString(pid)).start().waitFor();
+        Kill.send("STOP", pid);
 
         IntStream.range(0, 100).forEach(i -> armed(IN_A_WHILE));
         armed(LATER);
         assertThatTheWitnessIsEndedAfter(IN_A_WHILE);
-        new ProcessBuilder("kill", "-CONT", Long.toString(pid)).start().waitFor();
+        Kill.send("CONT", pid);
         IntStream.range(0, 5_000).forEach(i -> armed(LATER));
 
         assertThat(server.isAnyAlive()).isTrue();
@@ -267,8 +268,7 @@ class SupervisorTest {
     void the_time_to_obey_is_the_agents_to_say() throws Exception {
         grace = LATER;
         startSupervisor();
-        String postmaster = Long.toString(server.postmaster().orElseThrow().pid());
-        new ProcessBuilder("kill", "-STOP", postmaster).start().waitFor();
+        Kill.send("STOP", server.postmaster().orElseThrow().pid());
         armed(Duration.ZERO);
         grace = LeaseTiming.DEFAULT.grace();
 

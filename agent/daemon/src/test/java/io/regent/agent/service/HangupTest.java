@@ -2,9 +2,9 @@ package io.regent.agent.service;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.Kill;
 import io.regent.Spec;
 import java.io.BufferedReader;
-import java.io.IOException;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
@@ -60,10 +60,7 @@ class HangupTest {
         }
     }
 
-    private static void hangUp(Process process) throws IOException, InterruptedException {
-        assertThat(new ProcessBuilder("kill", "-HUP", Long.toString(process.pid()))
-                        .start()
-                        .waitFor())
-                .isZero();
+    private static void hangUp(Process process) {
+        assertThat(Kill.send("HUP", process.pid())).isTrue();
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.Await;
+import io.regent.Kill;
 import java.io.IOException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -30,11 +31,7 @@ class SignalsTest {
                 .hasMessageContaining("SIGKILL");
     }
 
-    private static void signal() throws IOException, InterruptedException {
-        int code = new ProcessBuilder(
-                        "kill", "-WINCH", Long.toString(ProcessHandle.current().pid()))
-                .start()
-                .waitFor();
-        assertThat(code).isZero();
+    private static void signal() {
+        assertThat(Kill.send("WINCH", ProcessHandle.current().pid())).isTrue();
     }
 }

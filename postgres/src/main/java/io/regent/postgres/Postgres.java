@@ -23,6 +23,7 @@ public interface Postgres extends AutoCloseable {
 
     /**
      * What the server is doing, by at most one query on one connection, bounded by the statement timeout of the settings.
+     * While {@link SyncFacts#pending} is true, it also spends a moment on finding out whether commits wait.
      * Never throws.
      */
     PostgresState observe();
@@ -117,8 +118,9 @@ public interface Postgres extends AutoCloseable {
 
     /**
      * Whom commits wait for from now on, in place of the user's own {@code synchronous_standby_names}. A running server is
-     * reloaded, and {@link Outcome.Done} means that it says itself that it uses the names; a stopped one begins with them, unless it
-     * is started as a standby, which waits for nobody.
+     * reloaded, and {@link Outcome.Done} means that its sessions show the names. Commits are known to wait for them only when
+     * {@link SyncFacts#pending} is false. A stopped server begins with the names, unless it is started as a standby
+     * ({@link SyncNames#onStandby}).
      *
      * @param names empty to give the parameter back to the user
      */

@@ -29,6 +29,7 @@ import java.util.function.UnaryOperator;
  * @param hostsLines {@code postgresql.pg_hosts}; likewise
  * @param forRoles what is different for a server in a role; see {@link #as}
  * @param useSlots {@code use_slots}
+ * @param synchronousMode whether {@code synchronous_mode} is not off, also in a standby cluster
  * @param useUnixSocket the agent's connections go through a socket
  * @param useUnixSocketForReplication the same for the replication role
  * @param remote the cluster that this one replicates; empty for a cluster of its own
@@ -57,6 +58,7 @@ public record PostgresSettings(
         Map<ServerRole, ForRole> forRoles,
         boolean useSlots,
         SlotSync slotSync,
+        boolean synchronousMode,
         boolean useUnixSocket,
         boolean useUnixSocketForReplication,
         Optional<Remote> remote,
@@ -168,6 +170,7 @@ public record PostgresSettings(
                 forRoles,
                 useSlots,
                 slotSync,
+                synchronousMode,
                 useUnixSocket,
                 useUnixSocketForReplication,
                 remote,

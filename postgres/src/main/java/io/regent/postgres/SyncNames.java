@@ -17,6 +17,14 @@ public sealed interface SyncNames {
     /** The parameter. */
     String PARAMETER = "synchronous_standby_names";
 
+    /**
+     * The value of a standby in synchronous mode. It has no effect during recovery. Because it is not empty, the checkpointer has told all
+     * sessions to wait long before a promotion.
+     */
+    static SyncNames onStandby() {
+        return allOf(List.of("__regent_standby_placeholder__"));
+    }
+
     /** How many of the names must answer. */
     enum Method {
         /** The first ones that are there. */

@@ -101,6 +101,7 @@ public final class SampleSettings {
                 SlotSync.UNMANAGED,
                 false,
                 false,
+                false,
                 remote,
                 discardedLogLimit,
                 Duration.ofSeconds(60),

@@ -313,7 +313,8 @@ public final class TestNode {
                         SyncNames.parse("\"pg-2\""),
                         true,
                         CommitLevel.FLUSHED,
-                        Optional.of(new SyncFacts.Queue(sessions, since)))));
+                        Optional.of(new SyncFacts.Queue(sessions, since)),
+                        false)));
     }
 
     public TestNode blocked(WritesBlocked why) {

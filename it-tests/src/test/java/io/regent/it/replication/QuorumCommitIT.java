@@ -11,8 +11,10 @@ import io.regent.it.harness.Rest;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
+import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.MethodOrderer.OrderAnnotation;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -47,6 +49,48 @@ class QuorumCommitIT {
         for (int i = 0; i < logged.size(); i++) {
             assertThat(cluster.nodes().get(i).logText(logged.get(i)))
                     .doesNotContain("Synchronous standbys: none", "Set synchronous_standby_names to ''");
+        }
+    }
+
+    @Test
+    void a_standby_that_is_promoted_while_its_checkpointer_is_busy_acknowledges_no_commit_alone() throws Exception {
+        var cluster = clusters.shared(3);
+        awaitQuorum(cluster);
+        Node former = cluster.awaitLeader();
+        Node next = cluster.replicas().getFirst();
+        var stopped = new ArrayList<Pid>();
+        try {
+            stop(next, "SELECT pid FROM pg_stat_activity WHERE backend_type = 'checkpointer'", stopped);
+            cluster.switchOver(former, next);
+            awaitQuorum(cluster);
+            stop(next, "SELECT pid FROM pg_stat_replication", stopped);
+
+            var commit = new FutureTask<>(() -> {
+                try (var client = Sql.connect(next)) {
+                    Sql.execute(client, "CREATE TABLE confirmed_late ()");
+                    return true;
+                }
+            });
+            Thread.startVirtualThread(commit);
+            String waiting = "SELECT 1 FROM pg_stat_activity WHERE wait_event = 'SyncRep' AND query LIKE 'CREATE%'";
+            WaitFor.until(
+                    "the commit to wait or to return",
+                    PATIENCE,
+                    () -> commit.isDone() || !Sql.query(next, waiting).isEmpty());
+
+            assertThat(commit).as("a commit whose WAL has not left the primary").isNotDone();
+            stopped.forEach(process -> process.send(Pid.Signal.CONT));
+            assertThat(commit).succeedsWithin(PATIENCE);
+        } finally {
+            stopped.stream().filter(Pid::alive).forEach(process -> process.send(Pid.Signal.CONT));
+        }
+    }
+
+    private static void stop(Node node, String pids, List<Pid> stopped) throws SQLException {
+        for (String pid : Sql.query(node, pids)) {
+            var process = new Pid(Long.parseLong(pid));
+            stopped.add(process);
+            process.send(Pid.Signal.STOP);
         }
     }
 

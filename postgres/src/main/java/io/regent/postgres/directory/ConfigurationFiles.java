@@ -368,11 +368,12 @@ public record ConfigurationFiles(
 
     /**
      * The slots of the synchronous standbys, if the agent manages that parameter. The placeholder of strict mode names no slot, so it holds up logical
-     * replication as it holds up commits.
+     * replication as it holds up commits. That of a standby is left out, because some versions reject the name of a slot that does not exist.
      */
     private Optional<String> standbySlots() {
         return commitsWaitFor
                 .get()
+                .filter(names -> !names.equals(SyncNames.onStandby()))
                 .filter(_ -> settings.slotSync().holdsBackConsumers()
                         && settings.useSlots()
                         && majorVersion >= SlotSync.SINCE)

@@ -63,6 +63,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,7 +83,7 @@ public final class LocalPostgres implements Postgres {
     private final EndOfLog endOfLog = new EndOfLog();
     private final PresentFacts presentFacts = new PresentFacts(endOfLog);
     private final LoginTrials loginTrials = new LoginTrials();
-    private final SyncStandbys standbys = new SyncStandbys();
+    private final SyncStandbys standbys;
     private final InstalledRelease installedRelease =
             new InstalledRelease(Optional.ofNullable(System.getenv("PATH")).orElse(""));
     private final ProgressMeter meter = new ProgressMeter(System::nanoTime);
@@ -101,6 +102,7 @@ public final class LocalPostgres implements Postgres {
         this.dataDirectoryLock = new DataDirectoryLock(volumes);
         this.process = new LinuxServerProcess(
                 settings.dataDir(), settings.programs().names().getOrDefault("postgres", "postgres"));
+        this.standbys = new SyncStandbys(process);
         this.roleConfiguration = new RoleConfiguration(process, standbys);
         this.observation = new Observation(process, monitor, volumes, endOfLog);
         this.receiverWatch = new ReceiverWatch(
@@ -128,8 +130,12 @@ public final class LocalPostgres implements Postgres {
         try {
             PostgresSettings given = settings;
             PreparedSettings now = roleConfiguration.prepared(given);
-            PostgresState state =
-                    observation.look(given, installedRelease.addedTo(now.wantedAtRestart(), given, now.majorVersion()));
+            Map<String, String> wantedAtRestart =
+                    installedRelease.addedTo(now.wantedAtRestart(), given, now.majorVersion());
+            PostgresState state = look(given, wantedAtRestart);
+            if (state instanceof PostgresState.Running(ServerFacts facts) && standbys.findsEvidence(given, facts)) {
+                state = look(given, wantedAtRestart);
+            }
             return state instanceof PostgresState.Running running ? remembered(running, given) : state;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -137,6 +143,16 @@ public final class LocalPostgres implements Postgres {
         } catch (PreparedSettings.Unusable | RuntimeException e) {
             return new PostgresState.UnreadableData(ErrorText.of(e));
         }
+    }
+
+    /** The evidence is read before the query, so that the flush LSN covers every commit that did not wait. */
+    private PostgresState look(PostgresSettings given, Map<String, String> wantedAtRestart)
+            throws InterruptedException {
+        Predicate<ServerFacts> confirmed = standbys.evidenceSoFar();
+        PostgresState state = observation.look(given, wantedAtRestart);
+        return state instanceof PostgresState.Running(ServerFacts facts)
+                ? new PostgresState.Running(facts.with(standbys.seen(given, facts.sync(), confirmed.test(facts))))
+                : state;
     }
 
     /** A standby with a stopped postmaster cannot be promoted, so it reports no LSN for which other members would leave the leader race to it. */
@@ -279,6 +295,9 @@ public final class LocalPostgres implements Postgres {
             roleConfiguration.forget();
             roleConfiguration.prepared(replacement);
             settings = replacement;
+            if (new DataDirectory(replacement.dataDir()).isStandby()) {
+                standbys.wantForStandbyReload(replacement);
+            }
             return roleConfiguration.writeAndReload(replacement);
         });
     }
@@ -292,7 +311,7 @@ public final class LocalPostgres implements Postgres {
             }
             standbys.want(names);
             return process.isAlive()
-                    ? standbys.bringIntoForce(settings, process, () -> roleConfiguration.writeAndReload(settings))
+                    ? standbys.bringIntoForce(settings, () -> roleConfiguration.writeAndReload(settings))
                     : roleConfiguration.writeAndReload(settings);
         });
     }
@@ -567,8 +586,7 @@ public final class LocalPostgres implements Postgres {
         if (running.facts().role() == Role.STANDBY && running.facts().upstream().isPresent()) {
             receiverWatch.start();
         }
-        return new PostgresState.Running(
-                running.facts().with(standbys.seen(settings, running.facts().sync())));
+        return running;
     }
 
     private PreparedSettings prepared() throws PreparedSettings.Unusable, InterruptedException {

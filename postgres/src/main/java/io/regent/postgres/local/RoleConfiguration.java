@@ -106,7 +106,7 @@ final class RoleConfiguration {
             case StartAs.Standby(Optional<Upstream> upstream) -> {
                 PreparedSettings now = prepared(settings, standbyRole(settings, upstream));
                 ControlledParameters raised = forStandby(now);
-                standbys.want(Optional.empty());
+                standbys.wantForStandbyStart(settings);
                 follow(settings, upstream);
                 now.files().writeForStandby(raised, upstream);
                 now.files().signalStandby();

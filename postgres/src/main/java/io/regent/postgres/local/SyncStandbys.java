@@ -3,6 +3,8 @@ package io.regent.postgres.local;
 import io.regent.postgres.CommitLevel;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.Role;
+import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SyncFacts;
 import io.regent.postgres.SyncNames;
 import io.regent.postgres.directory.ConfigurationFiles;
@@ -10,12 +12,14 @@ import io.regent.postgres.parameters.GucText;
 import io.regent.postgres.server.ConditionWait;
 import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.sql.Queries;
-import io.regent.postgres.sql.Sessions;
+import io.regent.postgres.sql.SyncQueries;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.OffsetDateTime;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 
 /**
  * Whom commits wait for, as the agent wants it. The names live in the generated configuration, and nowhere else: an agent that
@@ -24,16 +28,28 @@ import java.util.Optional;
 final class SyncStandbys {
 
     private static final Duration LIMIT = Duration.ofSeconds(5);
-    /**
-     * The server's own processes take a reload one after the other, and none of them says when. A process that sends the log may
-     * release a commit by the old names until then.
-     */
-    private static final Duration SETTLING = Duration.ofMillis(200);
-
     private static final int KNOWS_ANY = 10;
 
+    private final LinuxServerProcess process;
     private volatile Optional<SyncNames> wanted = Optional.empty();
     private volatile boolean adopted;
+
+    /** Empty until names are observed, and again whenever the checkpointer may have read an empty value. */
+    private final AtomicReference<Optional<CheckpointerEvidence>> checkpointer =
+            new AtomicReference<>(Optional.empty());
+
+    /** Of the last change on a running primary. */
+    private volatile Optional<SenderEvidence> senders = Optional.empty();
+
+    /** Of the last change from empty names, on a primary that needs it. */
+    private volatile Optional<StatementEvidence> statements = Optional.empty();
+
+    /** The calls of {@link #bringIntoForce} that are under way. Their callers may have stopped waiting, and observe the server meanwhile. */
+    private final AtomicInteger changes = new AtomicInteger();
+
+    SyncStandbys(LinuxServerProcess process) {
+        this.process = process;
+    }
 
     /** Why a server of this version cannot wait for the names; empty when it can. */
     static Optional<Outcome> refusal(Optional<SyncNames> names, int majorVersion) {
@@ -51,9 +67,28 @@ final class SyncStandbys {
     }
 
     /** From now on these names are written; empty for those of the user. */
-    void want(Optional<SyncNames> names) {
+    synchronized void want(Optional<SyncNames> names) {
+        if (!isListed(wanted) || !isListed(names)) {
+            checkpointer.set(Optional.empty());
+        }
         wanted = names;
         adopted = true;
+    }
+
+    private static boolean isListed(Optional<SyncNames> names) {
+        return names.filter(SyncNames.Listed.class::isInstance).isPresent();
+    }
+
+    /** The names of an earlier time as the primary no longer apply. */
+    void wantForStandbyStart(PostgresSettings settings) {
+        want(settings.synchronousMode() ? Optional.of(SyncNames.onStandby()) : Optional.empty());
+    }
+
+    /** Follows {@code synchronous_mode} on a standby. Names that were set for its promotion stay. */
+    synchronized void wantForStandbyReload(PostgresSettings settings) {
+        if (settings.synchronousMode() ? wanted.isEmpty() : wanted.equals(Optional.of(SyncNames.onStandby()))) {
+            wantForStandbyStart(settings);
+        }
     }
 
     /** Takes over, once, what an earlier agent wrote. */
@@ -66,29 +101,94 @@ final class SyncStandbys {
         }
     }
 
-    /** What the server said, with what it cannot know. */
-    SyncFacts seen(PostgresSettings settings, SyncFacts said) {
+    /**
+     * What the server said, with what it cannot know.
+     *
+     * @param confirmed whether there was evidence before the query that commits wait for the names
+     */
+    SyncFacts seen(PostgresSettings settings, SyncFacts said, boolean confirmed) {
         CommitLevel level =
                 users(settings, "synchronous_commit").map(CommitLevel::of).orElse(CommitLevel.FLUSHED);
-        return new SyncFacts(said.names(), wanted.isPresent(), level, said.queue());
+        boolean empty = said.names() instanceof SyncNames.Nobody;
+        if (empty) {
+            checkpointer.set(Optional.empty());
+        }
+        return new SyncFacts(said.names(), wanted.isPresent(), level, said.queue(), !empty && !confirmed);
     }
 
-    /**
-     * Reloads a running server and waits until it uses the names. A server that nobody writes to gets something to
-     * replicate, so that the standbys' positions pass the point of the change.
-     */
-    Outcome bringIntoForce(PostgresSettings settings, LinuxServerProcess process, Cancellable.Work reload)
+    /** Tells whether the evidence of this moment holds for the server that a later query finds. */
+    Predicate<ServerFacts> evidenceSoFar() {
+        Optional<CheckpointerEvidence> found = checkpointer.get().filter(CheckpointerEvidence::isFound);
+        boolean othersReloaded = haveSendersReloaded()
+                && statements.map(StatementEvidence::isFound).orElse(true);
+        return facts -> found.filter(evidence -> evidence.concerns(facts)).isPresent()
+                && (othersReloaded || facts.role() == Role.STANDBY);
+    }
+
+    private boolean haveSendersReloaded() {
+        return senders.map(SenderEvidence::isFound).orElse(true);
+    }
+
+    /** Searches for the evidence that pending names lack, and returns whether it is complete now. */
+    boolean findsEvidence(PostgresSettings settings, ServerFacts facts) throws InterruptedException {
+        boolean primary = facts.role() == Role.PRIMARY;
+        if (!facts.sync().pending() || !(primary || facts.sync().managed()) || changes.get() > 0) {
+            return false;
+        }
+        Optional<SenderEvidence> late = senders.filter(evidence -> primary && !evidence.isFound());
+        if (late.isPresent()) {
+            late.get().search(settings, facts.version());
+        }
+        statements.filter(_ -> primary && haveSendersReloaded()).ifPresent(old -> old.search(settings));
+        CheckpointerEvidence evidence = checkpointer
+                .updateAndGet(known -> known.filter(earlier -> earlier.concerns(facts))
+                        .or(() -> Optional.of(new CheckpointerEvidence(process, facts.postmasterStart()))))
+                .orElseThrow();
+        if (!evidence.isFound()) {
+            evidence.search(settings, facts);
+        }
+        return evidenceSoFar().test(facts);
+    }
+
+    /** Reloads a running server, and waits until its sessions and a primary's WAL senders use the names. */
+    Outcome bringIntoForce(PostgresSettings settings, Cancellable.Work reload)
             throws IOException, SQLException, InterruptedException, PreparedSettings.Unusable {
-        OffsetDateTime before = Queries.commitsWaitFor(settings).loaded();
+        changes.incrementAndGet();
+        try {
+            return change(settings, reload);
+        } finally {
+            changes.decrementAndGet();
+        }
+    }
+
+    private Outcome change(PostgresSettings settings, Cancellable.Work reload)
+            throws IOException, SQLException, InterruptedException, PreparedSettings.Unusable {
+        SyncQueries.Names before = SyncQueries.names(settings);
+        SyncNames old = SyncNames.parse(before.names());
+        boolean raised =
+                wanted.filter(names -> SenderEvidence.raisesQuorum(old, names)).isPresent()
+                        || senders.filter(SenderEvidence::missesSenders).isPresent();
+        var evidence = new SenderEvidence(process, raised);
+        senders = before.standby() ? Optional.empty() : Optional.of(evidence);
+        if (old instanceof SyncNames.Nobody) {
+            checkpointer.set(Optional.empty());
+            statements = !before.standby() && StatementEvidence.isNeeded(before.version())
+                    ? Optional.of(new StatementEvidence())
+                    : Optional.empty();
+        }
         Outcome reloaded = reload.run();
         if (!(reloaded instanceof Outcome.Done)) {
             return reloaded;
         }
-        ConditionWait conditionWait = ConditionWait.of(LIMIT);
-        Queries.CommitsWait now = Queries.commitsWaitFor(settings);
-        while (!now.loaded().isAfter(before) && !conditionWait.isOver()) {
-            conditionWait.pause();
-            now = Queries.commitsWaitFor(settings);
+        SyncQueries.Names now = SyncQueries.names(settings);
+        ConditionWait wait = ConditionWait.of(LIMIT);
+        while (!now.loaded().isAfter(before.loaded())) {
+            if (wait.isOver()) {
+                return new Outcome.Failed(
+                        "PostgreSQL has not reloaded its configuration. Check the server log and the load on this host");
+            }
+            wait.pause();
+            now = SyncQueries.names(settings);
         }
         SyncNames inForce = SyncNames.parse(now.names());
         if (wanted.filter(names -> !names.means(inForce)).isPresent()) {
@@ -99,40 +199,16 @@ final class SyncStandbys {
                                     now.names(),
                                     wanted.orElseThrow().text()));
         }
-        // The postmaster accepts a connection only after it has signaled all its children, of which our session is one.
-        if (!Sessions.isAnswered(settings, Optional.of(now.version()))) {
-            return new Outcome.Failed(
-                    "the postmaster does not respond to new connections after the reload. Check the server log and the load on this host");
+        // A standby releases no commits, and its postmaster passes the reload on before it handles a promotion.
+        if (before.standby() || inForce instanceof SyncNames.Nobody) {
+            return new Outcome.Done();
         }
-        if (now.standby()) {
-            awaitCheckpointer(settings, process, SETTLING);
-        } else {
-            Thread.sleep(SETTLING);
-            if (!(inForce instanceof SyncNames.Nobody)) {
-                Queries.writeSomething(settings);
-            }
+        Outcome confirmed = evidence.await(settings, now.version());
+        if (confirmed instanceof Outcome.Done) {
+            // On an idle primary, this gives the standbys WAL to confirm.
+            Queries.writeSomething(settings);
         }
-        return new Outcome.Done();
-    }
-
-    /**
-     * A standby releases no commits, so only its checkpointer counts, which tells all sessions whether to wait. Between two checkpoints it reads the
-     * configuration as soon as it is signaled, and has done so when it sleeps again. That spares a promotion the rest of the pause.
-     */
-    static void awaitCheckpointer(PostgresSettings settings, LinuxServerProcess process, Duration atMost)
-            throws InterruptedException, SQLException {
-        ConditionWait settling = ConditionWait.of(atMost);
-        while (!isCheckpointerIdle(settings, process) && !settling.isOver()) {
-            settling.pause();
-        }
-    }
-
-    private static boolean isCheckpointerIdle(PostgresSettings settings, LinuxServerProcess process)
-            throws SQLException {
-        return Queries.commitsWaitFor(settings)
-                .idleCheckpointer()
-                .filter(process::isIdle)
-                .isPresent();
+        return confirmed;
     }
 
     private static Optional<String> users(PostgresSettings settings, String name) {

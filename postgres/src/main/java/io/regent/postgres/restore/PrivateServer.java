@@ -106,6 +106,7 @@ final class PrivateServer {
                 Map.of(),
                 false,
                 SlotSync.UNMANAGED,
+                false,
                 true,
                 true,
                 Optional.empty(),

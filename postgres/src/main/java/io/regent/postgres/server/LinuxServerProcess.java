@@ -135,11 +135,30 @@ public final class LinuxServerProcess implements ServerProcess {
 
     /** Whether that child of the postmaster has nothing to do now. A signal ends this state at once. */
     public boolean isIdle(long child) {
-        return ProcessTable.find(child)
-                .filter(entry -> postmaster().map(Identity::pid).equals(Optional.of(entry.parent())))
+        return child(child)
                 .flatMap(entry -> ProcessTable.activity(entry.identity()))
                 .filter(activity -> activity.state() == Activity.State.ASLEEP)
                 .isPresent();
+    }
+
+    /** Whether the title of that backend says that its commit waits for a synchronous standby. */
+    public boolean waitsForStandby(long backend) {
+        return ProcessTitle.waitsForStandby(ProcessTable.title(backend));
+    }
+
+    /** Tells only that child of the postmaster to reload the configuration. */
+    public void reloadChild(long child) {
+        child(child).ifPresent(entry -> Kernel.signal(entry.pid(), Kernel.HUP));
+    }
+
+    /** Does what {@code pg_cancel_backend} does, without a session. */
+    public void cancelChild(long child) {
+        child(child).ifPresent(entry -> Kernel.signal(entry.pid(), Kernel.INT));
+    }
+
+    private Optional<ProcessTable.Entry> child(long pid) {
+        return ProcessTable.find(pid)
+                .filter(entry -> postmaster().map(Identity::pid).equals(Optional.of(entry.parent())));
     }
 
     @Override

@@ -42,6 +42,9 @@ final class ProcessTitle {
     /** The end of a physical WAL sender's title, once it has sent WAL. */
     private static final Pattern STREAMING = Pattern.compile(" streaming ([0-9A-F]{1,8}/[0-9A-F]{1,8})$");
 
+    /** The end of the title of a backend whose commit waits for a synchronous standby. */
+    private static final Pattern SYNC_REP = Pattern.compile(" waiting for [0-9A-F]{1,8}/[0-9A-F]{1,8}$");
+
     /** With {@code update_process_title = off} a title ends with the client's address. */
     private static final Pattern WITHOUT_ACTIVITY = Pattern.compile(".*(\\([0-9]+\\)|\\[local])");
 
@@ -80,6 +83,10 @@ final class ProcessTitle {
     /** Whether a fast shutdown waits for its exit before anything else. */
     static boolean exitsFirst(String title) {
         return !matches(EXITS_LAST, title);
+    }
+
+    static boolean waitsForStandby(String title) {
+        return SYNC_REP.matcher(title.strip()).find();
     }
 
     static boolean isArchiver(String title) {

@@ -99,7 +99,7 @@ final class MonitoringQuery {
           LEFT JOIN LATERAL (%s) held ON standby
           LEFT JOIN (SELECT count(*) AS sessions, min(query_start) AS since
                        FROM pg_stat_activity
-                      WHERE current_setting('synchronous_standby_names') <> '' AND wait_event = 'SyncRep') queue ON true
+                      WHERE wait_event_type = 'IPC' AND wait_event = 'SyncRep') queue ON true
         """.formatted(SlotRows.QUERY, ClientAccessColumns.TEXT, HELD);
 
     private static final int USUAL_PORT = 5432;
@@ -147,7 +147,8 @@ final class MonitoringQuery {
                 lsn(row.getString("flushed")).orElse(Lsn.NONE),
                 replay,
                 upstream(row.getString("conninfo"), row.getString("slot")),
-                new SyncFacts(SyncNames.parse(row.getString("sync_names")), false, CommitLevel.FLUSHED, queue(row)),
+                new SyncFacts(
+                        SyncNames.parse(row.getString("sync_names")), false, CommitLevel.FLUSHED, queue(row), false),
                 senders(row),
                 SlotRows.read(row.getArray("slots")),
                 pending(row, wanted),

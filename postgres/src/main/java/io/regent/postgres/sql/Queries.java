@@ -7,7 +7,6 @@ import io.regent.postgres.wal.Timeline;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.time.OffsetDateTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,43 +116,6 @@ public final class Queries {
             return Optional.ofNullable(e.getMessage())
                     .filter(message -> message.contains(RECEIVER_LIBRARY))
                     .flatMap(message -> message.lines().findFirst());
-        }
-    }
-
-    /**
-     * Whom commits of a new session would wait for.
-     *
-     * @param loaded when the server last read its configuration
-     * @param standby whether the server is in recovery
-     * @param version as in {@code server_version_num}
-     * @param idleCheckpointer its PID, if it is between two checkpoints
-     */
-    public record CommitsWait(
-            String names, OffsetDateTime loaded, boolean standby, int version, Optional<Long> idleCheckpointer) {}
-
-    /**
-     * A session reloads the configuration before its next query, so a kept one is as current as a new one.
-     *
-     * @throws SQLException when the server does not say
-     */
-    public static CommitsWait commitsWaitFor(PostgresSettings settings) throws SQLException {
-        return Sessions.readSoon(settings, LIMIT, Queries::commitsWaitFor);
-    }
-
-    private static CommitsWait commitsWaitFor(SqlSession sqlSession) throws SQLException {
-        try (var statement = sqlSession.createStatement();
-                var row = statement.executeQuery("""
-                    SELECT current_setting('synchronous_standby_names'), pg_conf_load_time(), pg_is_in_recovery(),
-                           current_setting('server_version_num')::int,
-                           (SELECT pid::bigint FROM pg_stat_activity WHERE wait_event = 'CheckpointerMain')
-                    """)) {
-            row.next();
-            return new CommitsWait(
-                    row.getString(1),
-                    row.getObject(2, OffsetDateTime.class),
-                    row.getBoolean(3),
-                    row.getInt(4),
-                    Optional.ofNullable(row.getObject(5, Long.class)));
         }
     }
 

@@ -22,6 +22,7 @@ public final class VersionNames {
             Map.entry("pg_is_wal_replay_paused", "pg_is_xlog_replay_paused"),
             Map.entry("pg_wal_replay_resume", "pg_xlog_replay_resume"),
             Map.entry("pg_ls_waldir()", "(SELECT pg_ls_dir('pg_xlog') AS name)"),
+            Map.entry("sent_lsn", "sent_location"),
             Map.entry("write_lsn", "write_location"),
             Map.entry("flush_lsn", "flush_location"),
             Map.entry("replay_lsn", "replay_location"),

@@ -109,6 +109,13 @@ class LocalPostgresServerIT {
         lives(RefusedLogins.class, version);
     }
 
+    @ParameterizedTest
+    @MethodSource("oldestAndNewestServer")
+    void standby_names_are_pending_until_commits_wait_for_them(int version) throws Exception {
+        FullRun.onlyUnless(version == PostgresVersions.present().lastKey());
+        lives(BusyCheckpointers.class, version);
+    }
+
     /** The disk is mounted where nobody but the story sees it. */
     @Test
     @Spec("LES-105")

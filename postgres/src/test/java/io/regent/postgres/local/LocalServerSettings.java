@@ -54,6 +54,7 @@ final class LocalServerSettings {
                 Map.of(),
                 true,
                 SlotSync.UNMANAGED,
+                false,
                 name.equals("b"),
                 false,
                 Optional.empty(),
@@ -64,6 +65,15 @@ final class LocalServerSettings {
 
     /** The same settings with another {@code pg_ctl_timeout}. */
     static PostgresSettings withPgCtlTimeout(PostgresSettings settings, Duration timeout) {
+        return with(settings, settings.synchronousMode(), timeout);
+    }
+
+    /** The same settings with {@code synchronous_mode} on. */
+    static PostgresSettings inSynchronousMode(PostgresSettings settings) {
+        return with(settings, true, settings.startTimeout());
+    }
+
+    private static PostgresSettings with(PostgresSettings settings, boolean synchronousMode, Duration timeout) {
         return new PostgresSettings(
                 settings.memberName(),
                 settings.clusterName(),
@@ -85,6 +95,7 @@ final class LocalServerSettings {
                 settings.forRoles(),
                 settings.useSlots(),
                 settings.slotSync(),
+                synchronousMode,
                 settings.useUnixSocket(),
                 settings.useUnixSocketForReplication(),
                 settings.remote(),

@@ -5,7 +5,6 @@ import static io.regent.postgres.local.Watching.until;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.Standstill;
 import io.regent.postgres.BootstrapPlan;
 import io.regent.postgres.ClonePlan;
 import io.regent.postgres.CommitLevel;
@@ -49,7 +48,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.FutureTask;
 
 /** The life of two real servers, in one process that may not run as root. Started by {@code LocalPostgresServerIT}. */
 final class TwoServers {
@@ -307,40 +305,8 @@ final class TwoServers {
         await(b, running -> running.pendingRestart().isEmpty());
     }
 
-    /** Until the checkpointer has read the new names, the commits after a promotion would not wait. */
-    private void giveTheStandbysCheckpointerItsTime() throws IOException, InterruptedException {
-        var process = (LinuxServerProcess) b.process();
-        until(() -> idleCheckpointerOfB().filter(process::isIdle).isPresent());
-        long checkpointer = idleCheckpointerOfB().orElseThrow();
-        var wait = new FutureTask<>(() -> {
-            SyncStandbys.awaitCheckpointer(settingsOfB, process, Duration.ofHours(1));
-            return true;
-        });
-        Processes.signal("STOP", List.of(Long.toString(checkpointer)));
-        try {
-            Standstill.await(checkpointer);
-            Thread.startVirtualThread(wait);
-
-            done(b.commitsWaitFor(Optional.empty()));
-
-            assertThat(wait).isNotDone();
-        } finally {
-            Processes.signal("CONT", List.of(Long.toString(checkpointer)));
-        }
-        assertThat(wait).succeedsWithin(LIMIT);
-    }
-
-    private Optional<Long> idleCheckpointerOfB() {
-        try {
-            return Queries.commitsWaitFor(settingsOfB).idleCheckpointer();
-        } catch (SQLException e) {
-            throw new AssertionError(e);
-        }
-    }
-
     /** A query holds up the standby's replay, and must not hold up its promotion. */
     private void switchOverWithoutRewind() throws SQLException, IOException, InterruptedException {
-        giveTheStandbysCheckpointerItsTime();
         SqlSession query = BlockedStandby.query(b, settingsOfB, settingsOfA);
         var told = new ArrayList<ShutdownCheckpoint>();
         done(a.stop(StopMode.FAST, LIMIT, told::add));

@@ -1,5 +1,6 @@
 package io.regent.agent.configuration;
 
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.ArchiveCommand;
 import io.regent.postgres.ListenAddresses;
 import io.regent.postgres.PostgresSettings;
@@ -109,6 +110,7 @@ public final class ServerConfiguration {
                 server.forRoles(),
                 server.useSlots(),
                 slotSync(live),
+                cluster.synchronous().mode() != SynchronousMode.OFF,
                 server.useUnixSocket(),
                 server.useUnixSocketForReplication(),
                 cluster.standbyCluster().map(ServerConfiguration::remote),

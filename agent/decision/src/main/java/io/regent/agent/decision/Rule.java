@@ -283,6 +283,9 @@ public enum Rule {
     SET_SYNC_NAMES("D-193", "setting synchronous_standby_names"),
     AWAIT_STANDBYS(
             "D-193", "no action. I am ({me}), the leader with the lock, waiting for synchronous standbys to catch up"),
+    AWAIT_SYNC_NAMES(
+            "D-193",
+            "no action. I am ({me}), the leader with the lock, waiting for PostgreSQL to apply synchronous_standby_names"),
     ASK_RECONNECTING("D-193", "checking whether the disconnected standbys are alive"),
     AWAIT_RECONNECT("D-193", "no action. I am ({me}), the leader with the lock, waiting for standbys to reconnect"),
     LEAD_BLOCKED(
@@ -291,6 +294,12 @@ public enum Rule {
     SYNC_BEFORE_WRITING("D-195", "preparing synchronous replication before this server accepts writes"),
     SYNC_POSTPONED(
             "D-195", "not accepting writes yet: could not update the sync key in the DCS or synchronous_standby_names"),
+    SYNC_PENDING_STRICT(
+            "D-195",
+            "not accepting writes yet: synchronous_mode_strict is on, and the checkpointer has not applied synchronous_standby_names"),
+    SYNC_PENDING(
+            "D-195",
+            "removing the synchronous standbys from the DCS before the promotion, because the checkpointer has not applied synchronous_standby_names"),
     RELEASE_NOT_SYNC("D-151", "released the leader lease: according to the sync key I may lack acknowledged commits"),
     ASK_RELEASE(
             "D-213", "waiting for the leader to remove me from the synchronous standbys before stopping PostgreSQL"),

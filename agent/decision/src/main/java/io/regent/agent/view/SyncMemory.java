@@ -39,7 +39,7 @@ public record SyncMemory(
     /**
      * A change of {@code synchronous_standby_names}.
      *
-     * @param end the flush LSN when the new value was first seen in effect
+     * @param end the flush LSN when commits were first known to wait for the new value
      */
     public record Change(SyncNames names, Lsn end) {}
 }

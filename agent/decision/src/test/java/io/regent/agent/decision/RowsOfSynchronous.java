@@ -68,6 +68,11 @@ final class RowsOfSynchronous {
         duties.put("nobody promised", views -> views.promising("pg-2", 0).waitingFor("", "pg-1/async/" + HERE));
         duties.put("behind", views -> views.promising("pg-2", 0).waitingFor("\"pg-1\"", "pg-1/sync/0/2000000"));
         duties.put("caught up", views -> views.promising("pg-2", 0).waitingFor("\"pg-1\"", "pg-1/sync/" + HERE));
+        duties.put(
+                "names pending",
+                views -> views.promising("pg-2", 0)
+                        .waitingFor("\"pg-1\"", "pg-1/sync/" + HERE)
+                        .withPendingNames());
         duties.put("settled", views -> views.promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\"", "pg-1/sync/" + HERE));
         duties.put("standby gone", views -> views.promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\""));
         duties.put(
@@ -133,6 +138,9 @@ final class RowsOfSynchronous {
         steps.put("nobody promised", views -> views.promising("pg-2", 0).waitingFor(""));
         steps.put("pg-1 promised", views -> views.promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\""));
         steps.put("names set", views -> views.promising("pg-2", 0).waitingFor("\"pg-3\""));
+        steps.put(
+                "names pending",
+                views -> views.promising("pg-2", 0).waitingFor("\"pg-3\"").withPendingNames());
         steps.put("pg-3 promised", views -> views.promising("pg-2", 0, "pg-3").waitingFor("\"pg-3\""));
         steps.put(
                 "end not found",
@@ -144,6 +152,11 @@ final class RowsOfSynchronous {
     private static Map<String, Word> winners() {
         Map<String, Word> winners = promises();
         winners.put("mine, names set", views -> views.promising("pg-2", 0).waitingFor(""));
+        winners.put(
+                "names pending",
+                views -> views.promising("pg-2", 0, "pg-1")
+                        .waitingFor("\"pg-1\"")
+                        .withPendingNames());
         winners.put("write lost", views -> views.promising("pg-1", 0, "pg-2").after(SyncProgress.NONE.afterFailure()));
         winners.put(
                 "given",

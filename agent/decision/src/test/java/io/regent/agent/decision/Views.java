@@ -285,6 +285,13 @@ public final class Views {
         return this;
     }
 
+    /** There is no evidence yet that commits wait for the names. */
+    public Views withPendingNames() {
+        var facts = ((PostgresState.Running) postgres).facts();
+        postgres = new PostgresState.Running(facts.with(Altered.with(facts.sync(), "pending", true)));
+        return this;
+    }
+
     public Views after(SyncProgress done) {
         return answered(given -> given.with(done));
     }

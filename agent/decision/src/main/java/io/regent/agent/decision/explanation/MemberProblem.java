@@ -4,6 +4,7 @@ import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.server.HungPostmaster;
 import io.regent.agent.decision.server.StuckStandby;
 import io.regent.agent.decision.server.UnusedLease;
+import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.decision.sync.WaitingCommits;
 import io.regent.agent.decision.takeover.Takeover;
 import io.regent.agent.view.BackgroundWork;
@@ -41,7 +42,8 @@ public final class MemberProblem {
                 .or(() -> UnusedLease.problem(view))
                 .or(() -> withheldBootstrap(view).map(Rule::sentence))
                 .or(() -> WaitingCommits.words(view).map(words -> "commits wait: " + words))
-                .or(() -> ofServer(view));
+                .or(() -> ofServer(view))
+                .or(() -> Synchronous.problem(view));
     }
 
     private static Optional<Rule> withheldBootstrap(View view) {

@@ -5,14 +5,12 @@ import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.view.Peers;
-import io.regent.agent.view.SyncMemory;
 import io.regent.agent.view.View;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
 import io.regent.postgres.PostgresState.Running;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
-import io.regent.postgres.wal.Lsn;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -63,17 +61,25 @@ public final class PrimaryDuties {
         if (wouldShrinkQuorum(view, facts, syncTarget, reconnecting)) {
             return Decisions.nothing();
         }
-        Lsn since = Synchronous.change(view).map(SyncMemory.Change::end).orElse(facts.flushed());
-        var change = new SyncChange(
-                view.me(), facts.sync().names(), syncState, StreamingStandby.confirmed(facts, since), syncTarget);
+        Set<String> confirmed = Synchronous.change(view)
+                .map(since -> StreamingStandby.confirmed(facts, since.end()))
+                .orElse(Set.of());
+        var change = new SyncChange(view.me(), facts.sync().names(), syncState, confirmed, syncTarget);
         return switch (next(view, change)) {
             case SyncStep.SetNames(var names) ->
                 Decisions.does(new Action.SetSyncNames(Optional.of(names)), Rule.SET_SYNC_NAMES);
             case SyncStep.WriteSyncKey(var other) ->
                 Decisions.does(new Action.WriteSync(Optional.of(other)), Rule.WRITE_SYNC);
-            case SyncStep.AwaitStandbys _ -> Decisions.waits(Rule.AWAIT_STANDBYS);
-            case SyncStep.Settled _ -> syncTarget.blocked() ? Decisions.waits(Rule.LEAD_BLOCKED) : Decisions.nothing();
+            case SyncStep.AwaitStandbys _ -> awaitNames(view).or(() -> Decisions.waits(Rule.AWAIT_STANDBYS));
+            case SyncStep.Settled _ ->
+                syncTarget.blocked()
+                        ? awaitNames(view).or(() -> Decisions.waits(Rule.LEAD_BLOCKED))
+                        : Decisions.nothing();
         };
+    }
+
+    private static Optional<Decision> awaitNames(View view) {
+        return Synchronous.isPending(view) ? Decisions.looksAgain(LATER, Rule.AWAIT_SYNC_NAMES) : Decisions.nothing();
     }
 
     /** Whether commits would wait for fewer standbys than they do now, and than {@code synchronous_node_count}. */

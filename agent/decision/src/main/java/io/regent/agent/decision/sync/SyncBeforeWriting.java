@@ -5,7 +5,9 @@ import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.view.View;
+import io.regent.dcs.SyncState;
 import io.regent.postgres.SyncNames;
+import java.time.Duration;
 import java.util.Optional;
 
 /**
@@ -14,11 +16,13 @@ import java.util.Optional;
  */
 public final class SyncBeforeWriting {
 
+    private static final Duration SOON = Duration.ofMillis(500);
+
     private SyncBeforeWriting() {}
 
     /** Before a promotion. The sync key is written first, so that it names the winner of this race as the leader. */
     public static Optional<Decision> promoted(View view) {
-        return Synchronous.isOn(view) ? taken(view) : Decisions.nothing();
+        return Synchronous.isOn(view) ? taken(view).or(() -> whilePending(view)) : Decisions.nothing();
     }
 
     /**
@@ -38,7 +42,22 @@ public final class SyncBeforeWriting {
     /** Before a new cluster gets its leader key. In strict mode even the first commit must wait for a standby. */
     public static Optional<Decision> initialised(View view) {
         boolean strict = Synchronous.isOn(view) && view.settings().sync().strict();
-        return strict ? named(view, SyncTarget.placeholder(Synchronous.wanted(view))) : Decisions.nothing();
+        return strict
+                ? named(view, SyncTarget.placeholder(Synchronous.wanted(view))).or(() -> whilePending(view))
+                : Decisions.nothing();
+    }
+
+    /**
+     * The first commits might not wait. Strict mode forbids that. Otherwise the server continues alone, and
+     * {@link PrimaryDuties} adds the standbys once commits wait for them.
+     */
+    private static Optional<Decision> whilePending(View view) {
+        if (!Synchronous.isPending(view)) {
+            return Decisions.nothing();
+        }
+        return Synchronous.wanted(view).strict()
+                ? Decisions.looksAgain(SOON, Rule.SYNC_PENDING_STRICT)
+                : written(view, SyncTarget.nobody(view.me()), Rule.SYNC_PENDING);
     }
 
     private static Optional<Decision> taken(View view) {
@@ -47,13 +66,15 @@ public final class SyncBeforeWriting {
                 Synchronous.wanted(view),
                 Synchronous.syncState(view),
                 member -> SyncSites.allows(view, member));
-        boolean written =
-                Synchronous.recorded(view).filter(wanted.syncState()::equals).isPresent();
-        if (written) {
-            return named(view, wanted.names());
+        return written(view, wanted.syncState(), Rule.SYNC_BEFORE_WRITING).or(() -> named(view, wanted.names()));
+    }
+
+    private static Optional<Decision> written(View view, SyncState syncState, Rule rule) {
+        if (Synchronous.recorded(view).filter(syncState::equals).isPresent()) {
+            return Decisions.nothing();
         }
         return Synchronous.mayWriteSyncKey(view)
-                ? Decisions.does(new Action.WriteSync(Optional.of(wanted.syncState())), Rule.SYNC_BEFORE_WRITING)
+                ? Decisions.does(new Action.WriteSync(Optional.of(syncState)), rule)
                 : Decisions.waits(Rule.SYNC_POSTPONED);
     }
 

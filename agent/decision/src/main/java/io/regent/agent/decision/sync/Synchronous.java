@@ -62,12 +62,29 @@ public final class Synchronous {
                 : view.answers().sync().last();
     }
 
+    /** Whether a running server shows standby names, but may still acknowledge commits without waiting for them. */
+    public static boolean isPending(View view) {
+        return view.postgres() instanceof PostgresState.Running(ServerFacts facts)
+                && facts.sync().pending();
+    }
+
+    /** Tells the operator why a leader's standbys are not synchronous yet. */
+    public static Optional<String> problem(View view) {
+        return isOn(view) && view.leads() && isPending(view)
+                ? Optional.of(
+                        "commits may not wait for a standby yet: PostgreSQL has not applied synchronous_standby_names,"
+                                + " usually because its checkpointer is busy. Check the disk load")
+                : Optional.empty();
+    }
+
     /**
-     * The primary's {@code synchronous_standby_names}, and the flush LSN at which the value was first seen. Setting the
-     * parameter resets the LSN.
+     * The primary's {@code synchronous_standby_names}, and the flush LSN at which commits were first known to wait for
+     * that value. Setting the parameter resets the LSN. Empty while the value is pending.
      */
     public static Optional<SyncMemory.Change> change(View view) {
-        if (!(view.postgres() instanceof PostgresState.Running(ServerFacts facts)) || facts.role() != Role.PRIMARY) {
+        if (!(view.postgres() instanceof PostgresState.Running(ServerFacts facts))
+                || facts.role() != Role.PRIMARY
+                || facts.sync().pending()) {
             return Optional.empty();
         }
         var inForce = facts.sync().names();

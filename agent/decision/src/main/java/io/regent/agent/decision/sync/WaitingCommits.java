@@ -33,7 +33,7 @@ public final class WaitingCommits {
     /** The unacknowledged WAL to remember for the next HA cycle; empty if there is none. */
     public static Optional<UnconfirmedLog> after(View view) {
         return primary(view)
-                .filter(facts -> needed(facts) > 0)
+                .filter(facts -> needed(facts) > 0 || isUnreleased(facts))
                 .flatMap(facts -> view.memory()
                         .log()
                         .waitingCommits()
@@ -94,7 +94,7 @@ public final class WaitingCommits {
      * advanced since it was last published.
      */
     public static Optional<Lsn> acknowledged(View view, ServerFacts facts) {
-        if (!Synchronous.isOn(view) || needed(facts) == 0) {
+        if (!Synchronous.isOn(view) || needed(facts) == 0 || facts.sync().pending()) {
             return Optional.empty();
         }
         Status published = view.cluster().status();
@@ -126,7 +126,10 @@ public final class WaitingCommits {
                                 ? "no synchronous standby is available"
                                 : name + " does not stream"))
                 .collect(Collectors.joining(", "));
-        return awaited + facts.sync().queue().map(WaitingCommits::words).orElse("");
+        String cause = isUnreleased(facts)
+                ? "the checkpointer is busy, and has not applied the empty synchronous_standby_names"
+                : awaited;
+        return cause + facts.sync().queue().map(WaitingCommits::words).orElse("");
     }
 
     private static String words(SyncFacts.Queue queue) {
@@ -145,11 +148,19 @@ public final class WaitingCommits {
     }
 
     private static boolean isConfirmed(ServerFacts facts, Lsn position) {
-        return StreamingStandby.confirmed(facts, position).size() >= needed(facts);
+        return !isUnreleased(facts)
+                && StreamingStandby.confirmed(facts, position).size() >= needed(facts);
+    }
+
+    /** When the names become empty, only the checkpointer ends the waiting. */
+    private static boolean isUnreleased(ServerFacts facts) {
+        return facts.sync().names() instanceof SyncNames.Nobody
+                && facts.sync().queue().isPresent();
     }
 
     private static int needed(ServerFacts facts) {
-        return facts.sync().names() instanceof SyncNames.Listed listed ? listed.number() : 0;
+        boolean waits = !facts.sync().pending() || facts.sync().queue().isPresent();
+        return waits && facts.sync().names() instanceof SyncNames.Listed listed ? listed.number() : 0;
     }
 
     private static Optional<ServerFacts> primary(View view) {

@@ -84,11 +84,14 @@ public final class SyncBeforeGivingUp {
 
     /**
      * Writes the sync key. During a promotion this waits one HA cycle after a change of
-     * {@code synchronous_standby_names}, so that every PostgreSQL process has reloaded it.
+     * {@code synchronous_standby_names}, so that the server is seen in recovery after every process has reloaded it.
+     * Pending names do not protect the commits of a promotion that still finishes; strict mode begins none with them.
      */
     private static Optional<Decision> writeSyncKey(View view, SyncState syncState) {
         boolean changedNow = !view.answers().sync().given().isEmpty();
-        return changedNow && view.work() instanceof BackgroundWork.Running
+        boolean unprotected =
+                Synchronous.isPending(view) && !Synchronous.wanted(view).strict();
+        return unprotected || (changedNow && view.work() instanceof BackgroundWork.Running)
                 ? Decisions.nothing()
                 : Decisions.does(new Action.WriteSync(Optional.of(syncState)), Rule.SYNC_BEFORE_GIVING_UP);
     }

@@ -89,6 +89,31 @@ class PrimaryDutiesTest {
     }
 
     @Test
+    void no_standby_is_added_to_the_sync_key_while_the_names_are_pending() {
+        Views pending = leader(ON)
+                .promising("pg-2", 0)
+                .waitingFor("\"pg-1\"", "pg-1/sync/0/3000000")
+                .withPendingNames();
+
+        is(pending, new Action.LookAgain(Duration.ofSeconds(1)), Rule.AWAIT_SYNC_NAMES);
+        assertThat(Synchronous.change(pending.view()))
+                .as("an LSN that later commits pass without waiting")
+                .isEmpty();
+        assertThat(MemberProblem.of(pending.view())).get().asString().contains("checkpointer is busy");
+    }
+
+    /** Otherwise an agent restart on a primary whose disk hangs would prevent the failover. */
+    @Test
+    void a_restarted_agent_keeps_the_sync_key_until_it_has_evidence_of_its_own() {
+        isWait(
+                leader(ON)
+                        .promising("pg-2", 0, "pg-1")
+                        .waitingFor("\"pg-1\"", "pg-1/sync/0/3000000")
+                        .withPendingNames(),
+                Rule.LEAD);
+    }
+
+    @Test
     void a_settled_leader_goes_on() {
         isWait(leader(ON).promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\"", "pg-1/sync/0/3000000"), Rule.LEAD);
     }

@@ -17,6 +17,7 @@ import io.regent.postgres.ControlData;
 import io.regent.postgres.Role;
 import io.regent.postgres.SyncNames;
 import io.regent.settings.SynchronousSettings;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -53,6 +54,27 @@ class SyncBeforeWritingTest {
     void a_winner_by_votes_asks_for_as_many_votes_as_before() {
         writes(winner(QUORUM).promising("pg-1", 1, "pg-2", "pg-3").withPeer("pg-3", 3, "0/3000000"), 1, "pg-1", "pg-3");
         sets(winner(QUORUM).promising("pg-2", 1, "pg-1", "pg-3").waitingFor(""), "ANY 1 (\"pg-1\",\"pg-3\")");
+    }
+
+    @Test
+    void with_pending_names_the_sync_key_lists_no_standby_at_the_promotion() {
+        var nobody = new SyncState(new MemberName("pg-2"), new TreeSet<>(), 0);
+        Views pending =
+                winner(ON).promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\"").withPendingNames();
+
+        is(pending, new Action.WriteSync(Optional.of(nobody)), Rule.SYNC_PENDING);
+        isAfterRefusal(pending, new Action.Wait(), Rule.SYNC_POSTPONED);
+    }
+
+    @Test
+    void with_pending_names_a_strict_winner_is_not_promoted() {
+        is(
+                winner(STRICT)
+                        .promising("pg-2", 0, "pg-1")
+                        .waitingFor("\"pg-1\"")
+                        .withPendingNames(),
+                new Action.LookAgain(Duration.ofMillis(500)),
+                Rule.SYNC_PENDING_STRICT);
     }
 
     @Spec("D-195")

@@ -13,6 +13,7 @@ import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.CommitLevel;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.SyncFacts;
+import io.regent.postgres.SyncNames;
 import io.regent.postgres.wal.Lsn;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
@@ -48,10 +49,33 @@ class WaitingCommitsTest {
         var facts = ((PostgresState.Running) cut.view().postgres()).facts();
         var queue = new SyncFacts.Queue(3, Views.WALL_CLOCK.plusNanos(1));
         cut.with(new PostgresState.Running(
-                facts.with(new SyncFacts(facts.sync().names(), true, CommitLevel.FLUSHED, Optional.of(queue)))));
+                facts.with(new SyncFacts(facts.sync().names(), true, CommitLevel.FLUSHED, Optional.of(queue), false))));
 
         assertThat(WaitingCommits.words(cut.view()))
                 .contains("pg-1 has acknowledged no WAL after 0/2000000; 3 sessions wait since 2026-03-01T12:00:00Z");
+    }
+
+    @Test
+    void commits_are_not_reported_as_waiting_for_pending_names() {
+        Views pending = waitingFor("pg-1/sync/0/2000000")
+                .withPendingNames()
+                .remembering(past -> past.waitingCommits = since("0/2500000"));
+        var facts = ((PostgresState.Running) pending.view().postgres()).facts();
+
+        assertThat(WaitingCommits.areStuck(pending.view())).isFalse();
+        assertThat(WaitingCommits.acknowledged(pending.view(), facts)).isEmpty();
+    }
+
+    @Test
+    void commits_that_still_wait_after_the_names_were_emptied_are_reported() {
+        Views held = waitingFor("pg-1/async/0/3000000").remembering(past -> past.waitingCommits = since("0/2500000"));
+        var facts = ((PostgresState.Running) held.view().postgres()).facts();
+        var queue = Optional.of(new SyncFacts.Queue(1, Views.WALL_CLOCK));
+        held.with(new PostgresState.Running(
+                facts.with(new SyncFacts(SyncNames.parse(""), true, CommitLevel.FLUSHED, queue, false))));
+
+        assertThat(WaitingCommits.areStuck(held.view())).isTrue();
+        assertThat(WaitingCommits.words(held.view())).get().asString().startsWith("the checkpointer is busy");
     }
 
     @Test

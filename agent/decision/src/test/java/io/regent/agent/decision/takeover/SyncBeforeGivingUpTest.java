@@ -45,6 +45,17 @@ class SyncBeforeGivingUpTest {
                 Rule.LEASE_UNUSED);
     }
 
+    @Test
+    void nobody_is_added_while_a_promotion_may_still_finish_with_pending_names() {
+        isWait(
+                stuck(ON)
+                        .promising("pg-2", 0)
+                        .waitingFor("\"pg-3\"")
+                        .withPendingNames()
+                        .withPeer("pg-3", 3, "0/3000000"),
+                Rule.BUSY_WITH_LOCK);
+    }
+
     /** A process of the server may not have heard of the names yet, and the promotion may end right now. */
     @Test
     void a_turn_lies_between_the_names_and_the_promise() {

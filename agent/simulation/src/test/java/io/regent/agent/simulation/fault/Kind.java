@@ -117,7 +117,10 @@ public enum Kind {
     /** Every host in the node's site loses power. */
     LOSE_SITE(HostFaults::loseSite),
     /** The node's site is cut from the other sites and the DCS. Its clients still reach it. */
-    ISOLATE_SITE(LineFaults::isolateSite);
+    ISOLATE_SITE(LineFaults::isolateSite),
+
+    /** The checkpointer is behind schedule or syncs files, and so reads no configuration. */
+    BUSY_CHECKPOINTER(ServerFaults::busyCheckpointer);
 
     /** Lets it begin, and says how it is undone. */
     @FunctionalInterface
@@ -149,6 +152,7 @@ public enum Kind {
         kinds.remove(DISK_FILLS);
         kinds.remove(LOSE_SITE);
         kinds.remove(ISOLATE_SITE);
+        kinds.remove(BUSY_CHECKPOINTER);
         return kinds;
     }
 }

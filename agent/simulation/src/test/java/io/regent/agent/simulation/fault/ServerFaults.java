@@ -27,6 +27,11 @@ final class ServerFaults {
         return SimulatedScene.once(() -> simulatedScene.node().server().freezePostmaster(simulatedScene.lasting()));
     }
 
+    static Optional<Runnable> busyCheckpointer(SimulatedScene simulatedScene) {
+        var commits = simulatedScene.node().server().commits();
+        return SimulatedScene.until(commits::beginSlowCheckpoint, commits::endSlowCheckpoint);
+    }
+
     static Optional<Runnable> slowStop(SimulatedScene simulatedScene) {
         return slow(simulatedScene, Slowness.ARCHIVER_AT_STOP);
     }

@@ -1,6 +1,8 @@
 package io.regent.agent.simulation.oracle;
 
 import io.regent.agent.decision.sync.ReconnectingStandbys;
+import io.regent.agent.simulation.server.Acknowledgements;
+import io.regent.agent.simulation.server.Server;
 import io.regent.agent.simulation.world.Impairment;
 import io.regent.agent.simulation.world.Replication;
 import io.regent.agent.simulation.world.SimulatedNode;
@@ -256,6 +258,9 @@ final class Available implements Oracle {
             return Optional.empty();
         }
         ClusterSettings settings = automatic.orElseThrow();
+        if (awaitsCheckpointer(faults.lastLeader().orElseThrow().server(), settings)) {
+            return Optional.empty();
+        }
         List<SimulatedNode> healthy = world.nodes().stream()
                 .filter(node -> HARMLESS_FOR_A_STANDBY.containsAll(faults.of(node))
                         && node.server().runsAs(Role.STANDBY))
@@ -271,6 +276,14 @@ final class Available implements Oracle {
                 .filter(node -> !hearsOfNewerTimeline(node, world, cluster, settings))
                 .filter(node -> keepsEveryCommit(node, reachedBy(node, healthy, world), cluster, settings))
                 .findFirst();
+    }
+
+    /** Only the checkpointer releases commits when the names become empty, and a strict promotion may have to wait for it. */
+    private static boolean awaitsCheckpointer(Server leader, ClusterSettings settings) {
+        Acknowledgements commits = leader.commits();
+        boolean unreleased = !commits.hasNames() && commits.waitingSince().isPresent();
+        return commits.isCheckpointerBusy()
+                && (unreleased || (settings.synchronous().strict() && leader.runsAs(Role.STANDBY)));
     }
 
     /** The last leader was paused until its lease was last renewed. */

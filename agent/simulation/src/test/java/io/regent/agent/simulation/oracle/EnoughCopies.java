@@ -73,6 +73,7 @@ final class EnoughCopies implements Oracle {
                 && (!node.server().isStreaming() || hasJustStarted(world, leader));
         boolean healthy = !node.equals(leader)
                 && !seemsLost
+                && !awaitsCheckpointer(leader.server())
                 && isHealthy(world, node, leader)
                 && canFollow(node, leader.server());
         if (!healthy) {
@@ -86,6 +87,11 @@ final class EnoughCopies implements Oracle {
         if (streamed.compareTo(leader.timing().unhurried().loopWait().multipliedBy(CYCLES_TO_BE_CHOSEN)) > 0) {
             counted.add(node);
         }
+    }
+
+    /** Outside strict mode such a leader continues alone, with no standby in the sync key. */
+    private static boolean awaitsCheckpointer(Server leader) {
+        return leader.commits().isCheckpointerBusy() && !leader.commits().areNamesInEffect();
     }
 
     /** The leader's first HA cycle has seen no standby yet. */

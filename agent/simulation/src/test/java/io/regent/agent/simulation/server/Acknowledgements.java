@@ -15,6 +15,8 @@ import java.util.TreeMap;
 /**
  * Commits that wait for standbys, as PostgreSQL lets them wait: each is acknowledged as soon as the standbys that the server waits
  * for say that they have it. Whoever ends the waiting otherwise tells no client that a commit is safe.
+ *
+ * <p>Whether commits wait at all is a flag that only the checkpointer copies from the names: at its start, and whenever it is not busy.
  */
 public final class Acknowledgements {
 
@@ -23,6 +25,9 @@ public final class Acknowledgements {
     private final Deque<Waiting> waiting = new ArrayDeque<>();
     private final NavigableMap<String, Long> reached = new TreeMap<>();
     private Optional<SyncNames> given = Optional.empty();
+    private boolean defined;
+    private int checkpoints;
+    private long period;
 
     /** Whom commits wait for. */
     public SyncNames names() {
@@ -30,14 +35,64 @@ public final class Acknowledgements {
     }
 
     /** Whether the agent said so. */
-    boolean isGiven() {
+    public boolean isGiven() {
         return given.isPresent();
     }
 
     /** Commits wait for other standbys from now on, also after a restart; empty for nobody of the agent's choice. */
     public void waitFor(Optional<SyncNames> names) {
         given = names;
+        if (!hasNames()) {
+            period++;
+        }
+        reload();
+    }
+
+    /** The server starts, with a new checkpointer. */
+    void begin() {
+        period++;
+        defined = hasNames();
+    }
+
+    /** The checkpointer falls behind, and reads no configuration. */
+    public void beginSlowCheckpoint() {
+        checkpoints++;
+    }
+
+    /** Undoes one {@link #beginSlowCheckpoint}. */
+    public void endSlowCheckpoint() {
+        checkpoints--;
+        reload();
+    }
+
+    public boolean isCheckpointerBusy() {
+        return checkpoints > 0;
+    }
+
+    public boolean hasNames() {
+        return !(names() instanceof SyncNames.Nobody);
+    }
+
+    /** Whether there are names, and the checkpointer has made commits wait. */
+    public boolean areNamesInEffect() {
+        return defined && hasNames();
+    }
+
+    /** Changes with each start and whenever the names are emptied, which ends what was known about the flag. */
+    public long period() {
+        return period;
+    }
+
+    private void reload() {
+        if (!isCheckpointerBusy()) {
+            defined = hasNames();
+        }
         release();
+    }
+
+    /** The number of commits that wait. */
+    int count() {
+        return waiting.size();
     }
 
     /** How far each standby that streams has said that it has come. */
@@ -92,7 +147,7 @@ public final class Acknowledgements {
     }
 
     private void release() {
-        long safe = safe();
+        long safe = defined ? safe() : Long.MAX_VALUE;
         while (!waiting.isEmpty() && waiting.getFirst().position() <= safe) {
             waiting.removeFirst().acknowledged().run();
         }
@@ -101,7 +156,8 @@ public final class Acknowledgements {
     /** Up to where enough standbys have everything. */
     private long safe() {
         return switch (names()) {
-            case SyncNames.Nobody _, SyncNames.Unreadable _ -> Long.MAX_VALUE;
+            case SyncNames.Nobody _ -> Long.MIN_VALUE;
+            case SyncNames.Unreadable _ -> Long.MAX_VALUE;
             case SyncNames.Everybody(SyncNames.Method _, int number) -> nth(number, List.copyOf(reached.keySet()));
             case SyncNames.Listed(SyncNames.Method method, int number, List<String> names) ->
                 nth(number, method == SyncNames.Method.FIRST ? firstOf(number, names) : names);

@@ -426,6 +426,7 @@ public final class Server {
             return;
         }
         phase = Phase.STARTING;
+        commits.begin();
         role = as;
         upstream = from;
         startedAt = scheduler.now();

@@ -57,6 +57,15 @@ public final class ServerObservation {
         return new Upstream(name, name, PORT, slot);
     }
 
+    /** Waiting sessions are counted only where nothing else shows them, so that known seeds keep their histories. */
+    private static SyncFacts sync(Acknowledgements commits) {
+        Optional<SyncFacts.Queue> queue = commits.waitingSince()
+                .filter(_ -> !commits.hasNames())
+                .map(since -> new SyncFacts.Queue(commits.count(), EPOCH.plusNanos(since)));
+        boolean pending = commits.hasNames() && !commits.areNamesInEffect();
+        return new SyncFacts(commits.names(), commits.isGiven(), CommitLevel.FLUSHED, queue, pending);
+    }
+
     private static List<WalSender> senders(Server server) {
         return server.commits().reached().entrySet().stream()
                 .map(entry -> sender(
@@ -134,7 +143,7 @@ public final class ServerObservation {
                 standby ? Lsn.NONE : end,
                 standby ? Optional.of(progress(server, replay, data, end)) : Optional.empty(),
                 server.source(),
-                new SyncFacts(server.commits().names(), server.commits().isGiven(), CommitLevel.FLUSHED),
+                sync(server.commits()),
                 senders(server),
                 slots(server),
                 pendingRestart(server),

@@ -159,7 +159,7 @@ public final class SimulatedAgent {
 
     private Surroundings surroundings(LiveSettings settings, DynamicConfigFile dynamicFile) {
         var disk = new HostDisk(node, process);
-        var postgres = new SimulatedPostgres(world, node, process);
+        var postgres = new SimulatedPostgres(world, node, process, ServerConfiguration.of(settings));
         node.server().parameters().configure(ServerConfiguration.of(settings).parameters());
         var programs = new HostPrograms(node, process, world.chance(process.name() + " programs"));
         var link = new MemberLink(world, node, process);

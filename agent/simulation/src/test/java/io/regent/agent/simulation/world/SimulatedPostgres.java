@@ -2,6 +2,7 @@ package io.regent.agent.simulation.world;
 
 import io.regent.agent.simulation.engine.Chance;
 import io.regent.agent.simulation.engine.SimulatedProcess;
+import io.regent.agent.simulation.server.Acknowledgements;
 import io.regent.agent.simulation.server.Data;
 import io.regent.agent.simulation.server.Directory;
 import io.regent.agent.simulation.server.Server;
@@ -39,6 +40,7 @@ import io.regent.postgres.SlotCopies;
 import io.regent.postgres.StartAs;
 import io.regent.postgres.StopListener;
 import io.regent.postgres.StopMode;
+import io.regent.postgres.SyncFacts;
 import io.regent.postgres.SyncNames;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.WorkProgress;
@@ -74,12 +76,15 @@ final class SimulatedPostgres implements Postgres {
     private final Chance chance;
     private final SimulatedServerSlots slots;
     private Optional<Role> lastKnown = Optional.empty();
+    private boolean synchronousMode;
+    private long confirmedPeriod = -1;
 
     private interface Work {
         Outcome run() throws InterruptedException;
     }
 
-    SimulatedPostgres(World world, SimulatedNode node, SimulatedProcess process) {
+    SimulatedPostgres(World world, SimulatedNode node, SimulatedProcess process, PostgresSettings settings) {
+        this.synchronousMode = settings.synchronousMode();
         this.world = world;
         this.node = node;
         this.process = process;
@@ -102,8 +107,24 @@ final class SimulatedPostgres implements Postgres {
                 : ServerObservation.of(server, node.replay(), lastKnown);
         if (seen instanceof PostgresState.Running(var facts)) {
             lastKnown = Optional.of(facts.role());
+            return new PostgresState.Running(withEvidence(facts));
         }
         return seen;
+    }
+
+    /** A primary can be probed with a commit. On a standby only a checkpointer that is not busy shows that the names are in effect. */
+    private ServerFacts withEvidence(ServerFacts facts) {
+        Acknowledgements commits = server.commits();
+        if (commits.areNamesInEffect() && (facts.role() == Role.PRIMARY || !commits.isCheckpointerBusy())) {
+            confirmedPeriod = commits.period();
+        }
+        SyncFacts sync = facts.sync();
+        boolean pending = commits.hasNames() && confirmedPeriod != commits.period();
+        return facts.with(new SyncFacts(sync.names(), sync.managed(), sync.level(), sync.queue(), pending));
+    }
+
+    private Optional<SyncNames> namesOfStandby() {
+        return synchronousMode ? Optional.of(SyncNames.onStandby()) : Optional.empty();
     }
 
     @Override
@@ -288,6 +309,12 @@ final class SimulatedPostgres implements Postgres {
             pause(chance.millis(1, 50));
             server.parameters().configure(settings.parameters());
             server.slots().configure(settings.slotSync());
+            synchronousMode = settings.synchronousMode();
+            Acknowledgements commits = server.commits();
+            if (server.role() == Role.STANDBY
+                    && (synchronousMode ? !commits.isGiven() : commits.names().equals(SyncNames.onStandby()))) {
+                commits.waitFor(namesOfStandby());
+            }
             return DONE;
         });
     }
@@ -607,7 +634,7 @@ final class SimulatedPostgres implements Postgres {
         switch (role) {
             case StartAs.Primary _ -> server.launch(Role.PRIMARY, Optional.empty());
             case StartAs.Standby(var upstream) -> {
-                server.commits().waitFor(Optional.empty());
+                server.commits().waitFor(namesOfStandby());
                 server.launch(Role.STANDBY, upstream);
             }
         }

@@ -1,0 +1,125 @@
+package io.regent.postgres.local;
+
+import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.Role;
+import io.regent.postgres.ServerFacts;
+import io.regent.postgres.server.ConditionWait;
+import io.regent.postgres.server.LinuxServerProcess;
+import io.regent.postgres.sql.CommitProbe;
+import io.regent.postgres.sql.Queries;
+import io.regent.postgres.sql.SyncQueries;
+import io.regent.postgres.sql.SyncQueries.SleepingCheckpointer;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Finds out whether commits wait at all, for one postmaster and one period in which {@code synchronous_standby_names} is not empty.
+ *
+ * <p>A backend waits only if a flag in shared memory is set. Only the checkpointer sets it, and it reads no configuration while it is behind
+ * schedule or syncs files, which can take minutes. No query shows the flag.
+ */
+final class CheckpointerEvidence {
+
+    private static final Logger LOG = LoggerFactory.getLogger(CheckpointerEvidence.class);
+
+    /** How long the HA cycle waits for each kind of evidence. Without any, the next cycle tries again. */
+    private static final Duration PATIENCE = Duration.ofMillis(150);
+
+    /** A wait for a nearby standby is so short that it can be missed. */
+    private static final int PROBES = 10;
+
+    private static final Duration CLOSE_WATCH = Duration.ofMillis(10);
+    private static final Duration WHOLE_WATCH = Duration.ofSeconds(5);
+    private static final Duration BEFORE_CANCEL = Duration.ofSeconds(1);
+    private static final int SHOWS_CHECKPOINTER = 100_000;
+
+    private final LinuxServerProcess process;
+    private final OffsetDateTime postmasterStart;
+    private final BackgroundCheck probing = new BackgroundCheck("sync-probe");
+    private final BackgroundCheck restartpoints = new BackgroundCheck("sync-restartpoints");
+    private volatile boolean found;
+
+    CheckpointerEvidence(LinuxServerProcess process, OffsetDateTime postmasterStart) {
+        this.process = process;
+        this.postmasterStart = postmasterStart;
+    }
+
+    boolean concerns(ServerFacts facts) {
+        return postmasterStart.isEqual(facts.postmasterStart());
+    }
+
+    boolean isFound() {
+        return found;
+    }
+
+    /** Tries the cheapest evidence first. What takes long continues in the background. */
+    void search(PostgresSettings settings, ServerFacts facts) throws InterruptedException {
+        if (facts.sync().queue().isPresent() || sleepsAgainAfterReload(settings)) {
+            found = true;
+        } else if (facts.role() == Role.PRIMARY) {
+            probing.run(() -> probe(settings), PATIENCE);
+        } else if (facts.version() < SHOWS_CHECKPOINTER || process.activity().isEmpty()) {
+            restartpoints.run(() -> awaitRestartpoints(settings), PATIENCE);
+        }
+    }
+
+    /**
+     * That the checkpointer sleeps is not enough: in several versions it goes to sleep after a checkpoint with a reload still pending. So it is
+     * signaled once more, which wakes it at once, and it reads the files before it sleeps at the same place again.
+     */
+    private boolean sleepsAgainAfterReload(PostgresSettings settings) throws InterruptedException {
+        try {
+            Optional<SleepingCheckpointer> before = SyncQueries.sleepingCheckpointer(settings);
+            if (before.isEmpty()) {
+                return false;
+            }
+            long checkpointer = before.get().pid();
+            process.reloadChild(checkpointer);
+            for (var wait = ConditionWait.of(PATIENCE); !wait.isOver(); wait.pause()) {
+                if (process.isIdle(checkpointer)) {
+                    return before.equals(SyncQueries.sleepingCheckpointer(settings));
+                }
+            }
+        } catch (SQLException e) {
+            LOG.debug("Cannot query the state of the checkpointer", e);
+        }
+        return false;
+    }
+
+    /** For a standby whose checkpointer cannot be watched. The checkpointer reads the configuration between two requests. */
+    private void awaitRestartpoints(PostgresSettings settings) throws SQLException {
+        Queries.checkpoint(settings);
+        Queries.checkpoint(settings);
+        found = true;
+    }
+
+    private void probe(PostgresSettings settings) throws SQLException, InterruptedException {
+        try (var probe = new CommitProbe(settings)) {
+            long backend = probe.backend();
+            for (int attempt = 0; attempt < PROBES && !found; attempt++) {
+                Thread commit = BackgroundCheck.start("sync-probe-commit", probe::commit);
+                watch(backend, commit);
+                while (!commit.join(BEFORE_CANCEL)) {
+                    process.cancelChild(backend);
+                }
+            }
+        }
+    }
+
+    /** The process title shows the wait in every version, and reading it takes only microseconds. */
+    private void watch(long backend, Thread commit) throws InterruptedException {
+        var closely = ConditionWait.of(CLOSE_WATCH);
+        var atAll = ConditionWait.of(WHOLE_WATCH);
+        while (commit.isAlive() && !found && !atAll.isOver()) {
+            if (process.waitsForStandby(backend)) {
+                found = true;
+            } else if (closely.isOver()) {
+                closely.pause();
+            }
+        }
+    }
+}

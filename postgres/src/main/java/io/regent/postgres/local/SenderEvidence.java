@@ -1,0 +1,94 @@
+package io.regent.postgres.local;
+
+import io.regent.postgres.Outcome;
+import io.regent.postgres.PostgresSettings;
+import io.regent.postgres.SyncNames;
+import io.regent.postgres.server.ConditionWait;
+import io.regent.postgres.server.LinuxServerProcess;
+import io.regent.postgres.sql.Sessions;
+import io.regent.postgres.sql.SyncQueries;
+import io.regent.postgres.wal.Lsn;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Finds out whether a primary's WAL senders have stopped releasing new commits by an earlier {@code synchronous_standby_names}.
+ *
+ * <p>A WAL sender that was signaled reloads before it reads a reply to any WAL that it sends afterwards. So its own standby cannot release a
+ * newer commit by the old value. With {@code ANY n} the replies of other standbys can, which matters only if n was raised.
+ */
+final class SenderEvidence {
+
+    private static final Duration LIMIT = Duration.ofSeconds(5);
+
+    private final LinuxServerProcess process;
+    private final boolean raised;
+    private final BackgroundCheck retry = new BackgroundCheck("sync-senders");
+    private volatile boolean found;
+
+    /** @param raised whether a WAL sender may still use an {@code ANY n} with a lower n */
+    SenderEvidence(LinuxServerProcess process, boolean raised) {
+        this.process = process;
+        this.raised = raised;
+    }
+
+    /** Whether the change makes commits wait for more standbys than an {@code ANY n} did. */
+    static boolean raisesQuorum(SyncNames before, SyncNames after) {
+        return before instanceof SyncNames.Listed old
+                && old.method() == SyncNames.Method.ANY
+                && after instanceof SyncNames.Listed listed
+                && listed.number() > old.number();
+    }
+
+    boolean isFound() {
+        return found;
+    }
+
+    /** Whether the next change has to wait for each WAL sender, too. */
+    boolean missesSenders() {
+        return raised && !found;
+    }
+
+    /** Tries again in the background, after {@link #await} has failed. */
+    void search(PostgresSettings settings, int version) throws InterruptedException {
+        retry.run(() -> await(settings, version), Duration.ZERO);
+    }
+
+    /** To be called once a session has reloaded the new value. */
+    Outcome await(PostgresSettings settings, int version) throws SQLException, InterruptedException {
+        // The postmaster accepts a connection only after it has signaled all its children, of which that session is
+        // one.
+        if (!Sessions.isAnswered(settings, Optional.of(version))) {
+            return new Outcome.Failed(
+                    "the postmaster does not respond to new connections after the reload. Check the server log and the load on this host");
+        }
+        Set<Long> late = raised ? notReloaded(settings) : Set.of();
+        if (!late.isEmpty()) {
+            return new Outcome.Failed(
+                    "the WAL senders %s have not reloaded the configuration. Check whether these processes hang"
+                            .formatted(late));
+        }
+        found = true;
+        return new Outcome.Done();
+    }
+
+    /** A WAL sender has reloaded when it sleeps again, or has sent WAL that is newer than the signal. */
+    private Set<Long> notReloaded(PostgresSettings settings) throws SQLException, InterruptedException {
+        Lsn signaled = SyncQueries.flushed(settings);
+        var late = new TreeSet<>(SyncQueries.synchronousSenders(settings).keySet());
+        for (var wait = ConditionWait.of(LIMIT); !wait.isOver(); wait.pause()) {
+            Map<Long, Lsn> sent = SyncQueries.synchronousSenders(settings);
+            late.removeIf(sender -> Optional.ofNullable(sent.get(sender))
+                    .map(lsn -> lsn.isAfter(signaled) || process.isIdle(sender))
+                    .orElse(true));
+            if (late.isEmpty()) {
+                break;
+            }
+        }
+        return late;
+    }
+}

@@ -157,7 +157,7 @@ public record ConfigurationFiles(
         if (hasRecoveryConf()) {
             write(controlled, Map.of());
             String text = RecoveryConf.text(settings.parameters(), recovery, majorVersion);
-            AtomicFile.write(data.file(RECOVERY_CONF), text, data.allowsGroup());
+            SignalFiles.change(() -> AtomicFile.write(data.file(RECOVERY_CONF), text, data.allowsGroup()));
         } else {
             write(controlled, recovery);
         }
@@ -165,11 +165,13 @@ public record ConfigurationFiles(
 
     /** Makes the next start one of a standby, whose files are written. */
     public void signalStandby() throws IOException {
-        if (!hasRecoveryConf()) {
-            AtomicFile.write(data.file(STANDBY_SIGNAL), "", data.allowsGroup());
-            Files.deleteIfExists(data.file(RECOVERY_CONF));
-        }
-        Files.deleteIfExists(data.file(RECOVERY_SIGNAL));
+        SignalFiles.change(() -> {
+            if (!hasRecoveryConf()) {
+                AtomicFile.write(data.file(STANDBY_SIGNAL), "", data.allowsGroup());
+                Files.deleteIfExists(data.file(RECOVERY_CONF));
+            }
+            Files.deleteIfExists(data.file(RECOVERY_SIGNAL));
+        });
     }
 
     /**
@@ -180,20 +182,24 @@ public record ConfigurationFiles(
     public Map<String, String> signalRecovery(Map<String, Object> parameters) throws IOException {
         var recovery = new LinkedHashMap<String, String>();
         parameters.forEach((name, value) -> recovery.put(name, GucText.of(name, value)));
-        Files.deleteIfExists(data.file(STANDBY_SIGNAL));
-        if (hasRecoveryConf()) {
-            AtomicFile.write(data.file(RECOVERY_CONF), RecoveryConf.text(recovery), data.allowsGroup());
-            return Map.of();
-        }
-        AtomicFile.write(data.file(RECOVERY_SIGNAL), "", data.allowsGroup());
-        return recovery;
+        SignalFiles.change(() -> {
+            Files.deleteIfExists(data.file(STANDBY_SIGNAL));
+            if (hasRecoveryConf()) {
+                AtomicFile.write(data.file(RECOVERY_CONF), RecoveryConf.text(recovery), data.allowsGroup());
+            } else {
+                AtomicFile.write(data.file(RECOVERY_SIGNAL), "", data.allowsGroup());
+            }
+        });
+        return hasRecoveryConf() ? Map.of() : recovery;
     }
 
     /** Makes the next start one of a primary. */
     public void signalPrimary() throws IOException {
-        for (String file : List.of(STANDBY_SIGNAL, RECOVERY_SIGNAL, RECOVERY_CONF)) {
-            Files.deleteIfExists(data.file(file));
-        }
+        SignalFiles.change(() -> {
+            for (String file : List.of(STANDBY_SIGNAL, RECOVERY_SIGNAL, RECOVERY_CONF)) {
+                Files.deleteIfExists(data.file(file));
+            }
+        });
     }
 
     private boolean hasRecoveryConf() {

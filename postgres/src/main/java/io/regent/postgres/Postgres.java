@@ -92,6 +92,12 @@ public interface Postgres extends AutoCloseable {
      */
     Outcome promote(Duration timeout);
 
+    /**
+     * Whether the running server has been asked to promote, by this agent or an earlier one, and has not finished. Only a stop cancels that
+     * request. Reads the data directory, and needs no session. May be called from any thread at any time.
+     */
+    boolean isPromotionPending();
+
     /** Makes a running standby stream from another server, or from none: by reload, by restart before PostgreSQL 13. */
     Outcome follow(Optional<Upstream> upstream);
 

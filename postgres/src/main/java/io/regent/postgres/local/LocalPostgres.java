@@ -43,6 +43,7 @@ import io.regent.postgres.rewind.SingleUserRecovery;
 import io.regent.postgres.server.LinuxServerProcess;
 import io.regent.postgres.server.ReceiverWakeup;
 import io.regent.postgres.server.ReceiverWatch;
+import io.regent.postgres.server.ServerControl;
 import io.regent.postgres.server.Tools;
 import io.regent.postgres.sql.FileFaults;
 import io.regent.postgres.sql.LeaderProbe;
@@ -240,6 +241,11 @@ public final class LocalPostgres implements Postgres {
             }
             return promoted;
         });
+    }
+
+    @Override
+    public boolean isPromotionPending() {
+        return new ServerControl(settings, process).isPromotionPending();
     }
 
     @Override

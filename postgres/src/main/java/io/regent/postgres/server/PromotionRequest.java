@@ -1,6 +1,8 @@
 package io.regent.postgres.server;
 
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.control.PostmasterFile;
+import io.regent.postgres.directory.SignalFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -19,17 +21,25 @@ import org.slf4j.LoggerFactory;
 final class PromotionRequest implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(PromotionRequest.class);
+    private static final String PROMOTE = "promote";
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
 
     private final Path file;
+    private final Path marker;
     private final long postmaster;
     private Duration pause = Duration.ofMillis(10);
     private ConditionWait next = ConditionWait.of(Duration.ZERO);
     private boolean made;
 
-    PromotionRequest(DataDirectory data, long postmaster) {
-        this.file = data.file("promote");
-        this.postmaster = postmaster;
+    PromotionRequest(DataDirectory data, PostmasterFile postmaster) {
+        this.file = data.file(PROMOTE);
+        this.marker = PromotionMarker.of(data, postmaster);
+        this.postmaster = postmaster.pid();
+    }
+
+    /** Whether this postmaster has been asked to promote. Older releases, Patroni and {@code pg_ctl} write no marker, only {@code promote}. */
+    static boolean wasMade(DataDirectory data, PostmasterFile postmaster) {
+        return Files.isRegularFile(data.file(PROMOTE)) || Files.exists(PromotionMarker.of(data, postmaster));
     }
 
     /**
@@ -43,7 +53,7 @@ final class PromotionRequest implements AutoCloseable {
             return;
         }
         try {
-            Files.write(file, new byte[0]);
+            SignalFiles.change(this::write);
         } catch (IOException e) {
             // PostgreSQL goes on with a request that it has taken. After a failure the lease would be released.
             if (!made) {
@@ -56,6 +66,22 @@ final class PromotionRequest implements AutoCloseable {
         next = ConditionWait.of(pause);
         Duration longer = pause.multipliedBy(2);
         pause = longer.compareTo(LONGEST_PAUSE) < 0 ? longer : LONGEST_PAUSE;
+    }
+
+    /** The marker comes first, because the agent can die at any moment. It does not stay without a request. */
+    private void write() throws IOException {
+        boolean first = !made && !Files.exists(marker);
+        if (first) {
+            Files.createFile(marker);
+        }
+        try {
+            Files.write(file, new byte[0]);
+        } catch (IOException e) {
+            if (first && !Files.isRegularFile(file)) {
+                Files.delete(marker);
+            }
+            throw e;
+        }
     }
 
     /** The server removes the file when it takes the request, but not the file of one that came too late. */

@@ -56,6 +56,7 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
         }
         Files.deleteIfExists(data().file("postmaster.pid"));
         SocketLocks.removeStale(settings);
+        PromotionMarker.removeStale(data());
         ServerLog.Position logStart = log().end();
         Process started = new PostmasterStart(settings).run(configFile, commandLine);
         try (OutputStream gate = started.getOutputStream()) {
@@ -155,7 +156,7 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
             return new Outcome.Failed("PostgreSQL is not running as a standby in " + settings.dataDir());
         }
         new InheritedWal(data()).markArchived();
-        try (var request = new PromotionRequest(data(), running.get().pid());
+        try (var request = new PromotionRequest(data(), running.get());
                 var _ = ReplayBlockers.end(
                         ReplayBlockers.Purpose.PROMOTION, settings, process::showsRecoveryConflict)) {
             return awaitEndOfRecovery(conditionWait, "PostgreSQL exited during promotion: ", () -> {
@@ -166,6 +167,14 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
                 return Optional.empty();
             });
         }
+    }
+
+    /** See {@code Postgres.isPromotionPending}. */
+    public boolean isPromotionPending() {
+        return process.adopt(data())
+                        .filter(postmaster -> PromotionRequest.wasMade(data(), postmaster))
+                        .isPresent()
+                && !isIn(ControlData.State.IN_PRODUCTION);
     }
 
     private boolean isIn(ControlData.State state) {

@@ -81,6 +81,11 @@ class LocalPostgresServerIT {
         assertThat(log.substring(crash)).containsPattern("WARN.*orphaned");
     }
 
+    @Test
+    void the_next_agent_sees_a_pending_promotion() throws Exception {
+        lives(PromotingServer.class, PostgresVersions.present().lastKey());
+    }
+
     /** Its logger ends after it, which is nothing to warn of. */
     @Test
     @Spec("HA-156")

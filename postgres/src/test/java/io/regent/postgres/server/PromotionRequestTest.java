@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.control.PostmasterFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,7 +33,18 @@ class PromotionRequestTest {
                 .directory(data.toFile())
                 .start();
         until(() -> Files.exists(data.resolve("ready")));
-        request = new PromotionRequest(new DataDirectory(data), postmaster.pid());
+        request = new PromotionRequest(new DataDirectory(data), startedAt(1000));
+    }
+
+    /** Writes the {@code postmaster.pid} of a server that started then. */
+    private PostmasterFile startedAt(long second) throws IOException {
+        Files.writeString(
+                data.resolve("postmaster.pid"), "%d\n%s\n%d\n5432\n".formatted(postmaster.pid(), data, second));
+        return new DataDirectory(data).postmasterFile().orElseThrow();
+    }
+
+    private boolean wasMade(PostmasterFile to) {
+        return PromotionRequest.wasMade(new DataDirectory(data), to);
     }
 
     @AfterEach
@@ -59,6 +71,29 @@ class PromotionRequestTest {
         Files.createDirectory(data.resolve("promote"));
 
         assertThatThrownBy(request::makeIfDue).isInstanceOf(UncheckedIOException.class);
+        assertThat(wasMade(startedAt(1000))).isFalse();
+    }
+
+    @Test
+    void a_request_that_postgresql_has_taken_is_known_until_another_postmaster_starts() throws IOException {
+        PostmasterFile first = startedAt(1000);
+        assertThat(wasMade(first)).isFalse();
+
+        request.makeIfDue();
+        Files.delete(data.resolve("promote"));
+        PromotionMarker.removeStale(new DataDirectory(data));
+
+        assertThat(wasMade(first)).isTrue();
+        assertThat(wasMade(startedAt(2000))).isFalse();
+        PromotionMarker.removeStale(new DataDirectory(data));
+        assertThat(wasMade(first)).isFalse();
+    }
+
+    @Test
+    void the_promote_file_of_another_program_is_a_request() throws IOException {
+        Files.createFile(data.resolve("promote"));
+
+        assertThat(wasMade(startedAt(1000))).isTrue();
     }
 
     /** A failure would release the leader lease, although PostgreSQL is about to accept writes. */

@@ -49,7 +49,7 @@ final class ServerCommands {
      * A promotion has no timeout: it ends when PostgreSQL leaves recovery, or when a demotion cancels it. PostgreSQL would go on with a promotion
      * whose task has ended, while the HA cycle takes it for a standby and disarms fencing.
      */
-    private static final Duration UNLIMITED = Duration.ofDays(36_500);
+    static final Duration UNLIMITED = Duration.ofDays(36_500);
     /** How long the cleanup after a failed bootstrap may delay the agent's exit. */
     private static final Duration CLEANUP_TIMEOUT = Duration.ofSeconds(30);
 

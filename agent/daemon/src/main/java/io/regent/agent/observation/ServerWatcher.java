@@ -24,7 +24,12 @@ import java.util.Optional;
 final class ServerWatcher {
 
     /** What one look found; the control data with it, for the time when the server does not answer. */
-    record Sight(PostgresState state, Optional<ControlData> control) {}
+    record Sight(PostgresState state, Optional<ControlData> control, boolean promotionPending) {
+
+        Sight(PostgresState state, Optional<ControlData> control) {
+            this(state, control, false);
+        }
+    }
 
     /** What a look has found that has not come back. */
     private static final Sight NOTHING = new Sight(new UnreadableData(""), Optional.empty());
@@ -56,8 +61,10 @@ final class ServerWatcher {
         }
         Optional<ControlData> known = last.control();
         TimeLimitedCall<Sight> look = TimeLimitedCall.ask(clock, () -> {
+            // In this order, a promotion that ends in between is seen as a primary, never as a plain standby.
+            boolean promotionPending = postgres.isPromotionPending();
             PostgresState state = postgres.observe();
-            return new Sight(state, control(state, known));
+            return new Sight(state, control(state, known), promotionPending);
         });
         lastLook = Optional.of(look);
         return look;
@@ -68,6 +75,11 @@ final class ServerWatcher {
         Sight seen = look.within(limit, NOTHING);
         last = seen.equals(NOTHING) ? assumed(look) : seen;
         return last.state();
+    }
+
+    /** Whether the last {@link #answer} came with a pending promotion. */
+    boolean sawPendingPromotion() {
+        return last.promotionPending();
     }
 
     private Optional<ControlData> control(PostgresState state, Optional<ControlData> known) {
@@ -117,7 +129,7 @@ final class ServerWatcher {
             case Stopped(ControlData control)
             when processesLive() ->
                 new Sight(new Starting(control, control.isFromPrimary() ? Role.PRIMARY : Role.STANDBY), last.control());
-            case Starting _, Stopped _, Unresponsive _, UnreadableData _ -> last;
+            case Starting _, Stopped _, Unresponsive _, UnreadableData _ -> new Sight(last.state(), last.control());
         };
     }
 

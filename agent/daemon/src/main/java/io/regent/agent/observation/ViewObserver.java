@@ -5,6 +5,7 @@ import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.cycle.Observer;
 import io.regent.agent.cycle.ReleaseView;
 import io.regent.agent.execution.AgentComponents;
+import io.regent.agent.execution.InheritedPromotion;
 import io.regent.agent.execution.Leadership;
 import io.regent.agent.view.Answers;
 import io.regent.agent.view.BackgroundWork;
@@ -30,6 +31,7 @@ public final class ViewObserver implements Observer {
     private final MachineClock clock;
     private final Leadership leadership;
     private final ServerWatcher server;
+    private final InheritedPromotion inheritedPromotion;
     private final Function<PostgresState, ServerHealth> vitals;
 
     /** All that is known of the cluster while the DCS is unreachable. */
@@ -47,6 +49,7 @@ public final class ViewObserver implements Observer {
         this.leadership = leadership;
         this.vitals = vitals;
         this.server = new ServerWatcher(clock, agentComponents.postgres());
+        this.inheritedPromotion = new InheritedPromotion(agentComponents, leadership);
     }
 
     /** The probe of PostgreSQL in a cycle that began then, and the background work as it was before the probe. */
@@ -92,7 +95,7 @@ public final class ViewObserver implements Observer {
 
     private View view(Probe probe, DcsView dcs, Lease lease, Memory memory) {
         PostgresState postgres = await(probe, dcs);
-        return new View(
+        var view = new View(
                 probe.began(),
                 agentComponents.clocks().timeOfDay(),
                 settings.file().name(),
@@ -108,6 +111,7 @@ public final class ViewObserver implements Observer {
                 agentComponents.requests().waiting(),
                 agentComponents.requests().isStopping(),
                 memory);
+        return server.sawPendingPromotion() ? inheritedPromotion.adopt(view) : view;
     }
 
     /**

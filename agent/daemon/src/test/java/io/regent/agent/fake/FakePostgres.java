@@ -298,6 +298,11 @@ public final class FakePostgres implements Postgres {
     }
 
     @Override
+    public boolean isPromotionPending() {
+        return false;
+    }
+
+    @Override
     public Outcome resumeReplay() {
         return call("resumeReplay", "");
     }

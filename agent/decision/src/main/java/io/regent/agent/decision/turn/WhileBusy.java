@@ -8,6 +8,7 @@ import io.regent.agent.decision.members.KnownMembers;
 import io.regent.agent.decision.server.WhileStarting;
 import io.regent.agent.decision.takeover.LeaseHandOver;
 import io.regent.agent.decision.takeover.Takeover;
+import io.regent.agent.decision.takeover.WatchdogArming;
 import io.regent.agent.view.BackgroundWork.Running;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Lease;
@@ -45,9 +46,16 @@ public final class WhileBusy {
                         .filter(end -> !isOffline(view))
                         .map(end -> LeaseHandOver.decide(view, end))
                         .orElseGet(() -> Decisions.waits(Rule.BUSY_WITH_LOCK));
-            case BOOTSTRAP, CUSTOM_BOOTSTRAP, CLONE, START_STANDBY, FOLLOW, COPY_SLOTS, PROMOTE, REWIND ->
+            case PROMOTE -> whilePromoting(view);
+            case BOOTSTRAP, CUSTOM_BOOTSTRAP, CLONE, START_STANDBY, FOLLOW, COPY_SLOTS, REWIND ->
                 Decisions.waits(Rule.BUSY_WITH_LOCK);
         };
+    }
+
+    /** An agent that has inherited the promotion from its predecessor has not activated the watchdog yet. */
+    private static Optional<Decision> whilePromoting(View view) {
+        var withoutWatchdog = new Decision(new Action.Demote(Demotion.IMMEDIATE), Rule.DEMOTE_WITHOUT_WATCHDOG);
+        return WatchdogArming.decide(view, withoutWatchdog).or(() -> Decisions.waits(Rule.BUSY_WITH_LOCK));
     }
 
     /**

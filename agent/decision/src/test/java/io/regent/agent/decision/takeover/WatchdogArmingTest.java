@@ -13,6 +13,7 @@ import io.regent.agent.decision.Views;
 import io.regent.agent.decision.explanation.Sentence;
 import io.regent.agent.decision.turn.Decider;
 import io.regent.agent.view.Demotion;
+import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.dcs.Initialization;
 import io.regent.watchdog.WatchdogState;
@@ -34,6 +35,16 @@ class WatchdogArmingTest {
         assertThat(decide(standby.with(READY))).isEqualTo(new Decision(new Action.ArmWatchdog(), Rule.ARM_WATCHDOG));
         assertThat(decide(standby.with(ARMED)).action()).isEqualTo(new Action.Promote());
         assertThat(decide(standby.with(UNUSABLE)).action()).isEqualTo(new Action.Promote());
+    }
+
+    @Test
+    void an_inherited_promotion_needs_the_watchdog_too() {
+        var promoting = seenBy("pg-2").asStandby().busyWith(Task.PROMOTE).whileLeaseIsMine();
+
+        assertThat(decide(promoting.with(READY)).action()).isEqualTo(new Action.ArmWatchdog());
+        assertThat(decide(promoting.with(ARMED)).rule()).isEqualTo(Rule.BUSY_WITH_LOCK);
+        assertThat(decide(promoting.with(FAILED)))
+                .isEqualTo(new Decision(new Action.Demote(Demotion.IMMEDIATE), Rule.DEMOTE_WITHOUT_WATCHDOG));
     }
 
     @Test

@@ -282,6 +282,11 @@ final class SimulatedPostgres implements Postgres {
     }
 
     @Override
+    public boolean isPromotionPending() {
+        return server.runsAs(Role.STANDBY) && server.isBecomingPrimary();
+    }
+
+    @Override
     public Outcome follow(Optional<Upstream> upstream) {
         return work(() -> {
             pause(chance.millis(10, 500));

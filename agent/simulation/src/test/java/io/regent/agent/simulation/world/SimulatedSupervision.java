@@ -9,8 +9,6 @@ import java.time.Duration;
  * the oracle of the one writer looks away (docs/contributors/simulation.md, "What the oracles do not ask"):
  *
  * <ul>
- *   <li>an agent that died had begun a promotion or a start as primary, which the server goes on with by itself, and the next
- *       agent has disarmed the supervisor: in pause, or because it saw a standby after it had renewed the lease itself;
  *   <li>the postmaster stands still, so that it does not hear of a fast stop, and there never was a lease whose end could
  *       make anybody kill the server;
  *   <li>the machine has only just thawed: its server may go on a moment before its fence does;
@@ -110,7 +108,6 @@ public final class SimulatedSupervision {
     private boolean isProtecting() {
         boolean watched = world.wiring().supervisor()
                 ? !simulatedNode.isFrozen()
-                        && (!orphaned || simulatedNode.supervisor().isArmed())
                 : cycled && !orphaned && simulatedNode.agentAnswers();
         return watched && !pausedBelief && canBeStoppedInTime();
     }

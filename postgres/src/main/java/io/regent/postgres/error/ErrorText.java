@@ -35,6 +35,8 @@ public final class ErrorText {
             case UncheckedIOException _ when cause != null -> message + ": " + of(cause);
             case FileSystemException file when file.getReason() == null -> message + ": " + kind(failure);
             case UnknownHostException _ when message != null -> "cannot resolve host name " + message;
+            // Some updates of Java 25 add this.
+            case ConnectException _ when message != null -> message.replace(" (connect failed)", "");
             case CharacterCodingException _ -> "the text is not valid UTF-8";
             default ->
                 message == null || message.isBlank()

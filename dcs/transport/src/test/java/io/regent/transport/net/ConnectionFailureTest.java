@@ -18,6 +18,8 @@ class ConnectionFailureTest {
     void an_unreachable_server_a_timeout_and_an_unknown_host_differ() {
         assertThat(describe(new IOException(new ConnectException("Connection refused"))))
                 .isEqualTo("unreachable (Connection refused)");
+        assertThat(describe(new ConnectException("Connection refused (connect failed)")))
+                .isEqualTo("unreachable (Connection refused)");
         assertThat(describe(new SocketTimeoutException("Read timed out"))).isEqualTo("timed out");
         assertThat(describe(new UnknownHostException("etcd-1"))).isEqualTo("cannot resolve host name etcd-1");
     }

@@ -95,7 +95,7 @@ class AvailabilitySimulationTest {
         });
     }
 
-    /** In {@code ./test all} each set-up meets every fault. In {@code ./test} each fault meets one of the set-ups. */
+    /** In the suite each set-up meets every fault. In the quick tests each fault meets one of the set-ups. */
     private static List<Kind> faultsFor(Wiring setup, List<Wiring> all) {
         List<Kind> faults = Kind.random().stream().sorted().toList();
         return faults.stream()

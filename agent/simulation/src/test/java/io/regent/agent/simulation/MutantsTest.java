@@ -93,7 +93,7 @@ class MutantsTest {
                         assertThat(Path.of("..", patch.file())).content().containsOnlyOnce(patch.original()));
     }
 
-    /** A mutant that patches the production code has to compile it and load the agent again, which is left to {@code ./test all}. */
+    /** A mutant that patches the production code has to compile it and load the agent again, which is left to the suite. */
     static List<Mutant> mutants() {
         return Mutant.all().stream()
                 .filter(mutant -> FullRun.isOn()
@@ -107,7 +107,7 @@ class MutantsTest {
     }
 
     private static OptionalLong caughtIn(Mutant mutant, @Nullable Long remembered) {
-        // The run without the fault is the longer one. For a remembered seed it has passed before, and ./test all
+        // The run without the fault is the longer one. For a remembered seed it has passed before, and the suite
         // repeats it.
         LongPredicate trusted = seed -> !FullRun.isOn() && !REWRITE && remembered != null && seed == remembered;
         try (var trial = new MutantTrial(mutant.name(), mutant.experiment())) {

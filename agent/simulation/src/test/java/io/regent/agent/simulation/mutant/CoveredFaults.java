@@ -17,7 +17,6 @@ import static io.regent.agent.simulation.fault.Kind.SWITCHOVER;
 import static io.regent.agent.simulation.fault.Kind.WAL_GONE;
 import static io.regent.agent.simulation.mutant.Ground.CONSENT_OF_ONE;
 import static io.regent.agent.simulation.mutant.Ground.PAIR;
-import static io.regent.agent.simulation.mutant.Ground.SYNCHRONOUS;
 import static io.regent.agent.simulation.mutant.Ground.WHOLE;
 
 import io.regent.agent.decision.Action;
@@ -39,16 +38,6 @@ final class CoveredFaults {
                     "does not look at the lease right before the server becomes a primary",
                     "the turn breaks off a promotion whose lease is lost, and the lines of fencing end a server that becomes a primary too late",
                     WHOLE.under(SLOW_HOOK, HANG_LOOP, POWER_CUT).patched(Patches.WRITING_WITHOUT_LOOKING)),
-            new Covered(
-                    "PROMISES_WITHOUT_WAITING",
-                    "tells the store whom commits wait for, and does not tell the server",
-                    "the next look at the server shows whom it waits for, and until then no other promise is made",
-                    SYNCHRONOUS
-                            .under(POWER_CUT, KILL_SERVER, SLOW_REPLICATION, HANG_NODES, CUT_NODES)
-                            .broken(Parts.asking(
-                                    (real, question, view) -> question instanceof Action.SetSyncNames(var names)
-                                            ? view.with(view.answers().sync().with(names))
-                                            : real.ask(question, view)))),
             new Covered(
                     "COUNTS_A_REFUSAL_AS_CONSENT",
                     "goes on without the store although a member has refused",

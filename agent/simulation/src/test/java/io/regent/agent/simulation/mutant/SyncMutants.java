@@ -9,6 +9,7 @@ import static io.regent.agent.simulation.fault.Kind.SLOW_REPLICATION;
 import static io.regent.agent.simulation.mutant.Ground.QUORUM;
 import static io.regent.agent.simulation.mutant.Ground.SYNCHRONOUS;
 
+import io.regent.agent.decision.Action;
 import java.util.List;
 
 /** What is wrong with synchronous replication. */
@@ -22,6 +23,16 @@ final class SyncMutants {
                     SYNCHRONOUS
                             .under(POWER_CUT, CUT_NODES, HANG_NODES, KILL_SERVER)
                             .broken(Parts.asking(Wrong::takeNothingBack))),
+            new Mutant(
+                    "PROMISES_WITHOUT_WAITING",
+                    "writes the sync key but never sets synchronous_standby_names, so that no standby is promoted",
+                    "O4",
+                    SYNCHRONOUS
+                            .under(POWER_CUT, KILL_SERVER, SLOW_REPLICATION, HANG_NODES, CUT_NODES)
+                            .broken(Parts.asking(
+                                    (real, question, view) -> question instanceof Action.SetSyncNames(var names)
+                                            ? view.with(view.answers().sync().with(names))
+                                            : real.ask(question, view)))),
             new Mutant(
                     "COUNTS_NO_VOTES",
                     "stands for election without the votes that a quorum needs",

@@ -11,7 +11,7 @@ public final class Needs {
 
     private Needs() {}
 
-    /** @param purpose completes "root, to ..." */
+    /** Fails without root. The purpose completes "root, to ...". */
     public static void root(String purpose) {
         Prerequisite.require("root".equals(System.getProperty("user.name")), "root, to " + purpose, "use sudo");
     }

@@ -93,7 +93,7 @@ class TestScriptTest {
 
     @Test
     void maven_gets_no_input_and_a_utf8_locale() {
-        assertThat(shell("mvn() { head -n 1; echo $LC_ALL; }; echo y | LC_ALL=C maven")
+        assertThat(shell("mvn() { head -n 1; echo $LC_ALL; }; LC_ALL=C maven <<<y")
                         .orFail()
                         .strip())
                 .isEqualTo("C.UTF-8");

@@ -40,7 +40,7 @@ public record ParameterReview(List<String> faults, List<String> warnings) {
             return fault.isPresent();
         });
         UsableParameters usable = UsableParameters.of(others, catalogue);
-        for (String name : others.keySet()) {
+        for (String name : usable.values().keySet()) {
             usable = catalogue.lacks(name) ? usable.withoutUnknown(name, catalogue) : usable;
         }
         return new ParameterReview(faults, usable.warnings());

@@ -25,7 +25,7 @@ public record UsableParameters(Map<String, String> values, List<String> warnings
     /** Valid parameter names. Any other name would be a syntax error that invalidates the whole file. */
     private static final Pattern NAME = Pattern.compile("[a-z_][a-z0-9_$]*(\\.[a-z_][a-z0-9_$]*)*");
 
-    /** Include directives, which are not parameters. Users can set {@code custom_conf} instead. */
+    /** Include directives, which are not parameters. As in Patroni, they are valid input, but are ignored with a warning. */
     private static final Set<String> DIRECTIVES = Set.of("include", "include_if_exists", "include_dir");
 
     public UsableParameters {
@@ -45,6 +45,12 @@ public record UsableParameters(Map<String, String> values, List<String> warnings
         configured.forEach((name, value) -> {
             String text = GucText.of(name, value);
             String key = name.toLowerCase(Locale.ROOT);
+            if (DIRECTIVES.contains(key)) {
+                warnings.add(
+                        "postgresql.parameters.%s: an include directive is not a parameter; it is ignored. Put it into postgresql.base.conf, or into the file that postgresql.custom_conf names"
+                                .formatted(name));
+                return;
+            }
             switch (verdict(key, text, catalogue)) {
                 case ServerSetting.Verdict.Accepted() -> values.put(key, text);
                 case ServerSetting.Verdict.Clamped(String nearest, String allowed) -> {
@@ -71,7 +77,7 @@ public record UsableParameters(Map<String, String> values, List<String> warnings
     }
 
     private static ServerSetting.Verdict verdict(String name, String value, SettingsCatalogue catalogue) {
-        if (!NAME.matcher(name).matches() || DIRECTIVES.contains(name)) {
+        if (!NAME.matcher(name).matches()) {
             return new ServerSetting.Verdict.InvalidName();
         }
         return catalogue

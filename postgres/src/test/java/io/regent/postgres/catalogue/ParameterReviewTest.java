@@ -8,6 +8,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Spec({"CFG-158", "CFG-164"})
 class ParameterReviewTest {
@@ -47,6 +48,18 @@ class ParameterReviewTest {
                 .singleElement()
                 .asString()
                 .contains("it exists in PostgreSQL 18 and later");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"include", "include_if_exists", "include_dir"})
+    void an_include_directive_is_accepted_and_ignored_with_a_warning_as_in_patroni(String name) {
+        var expected = new ParameterReview(
+                List.of(),
+                List.of("postgresql.parameters." + name + ": an include directive is not a parameter; it is ignored."
+                        + " Put it into postgresql.base.conf, or into the file that postgresql.custom_conf names"));
+
+        assertThat(ParameterReview.of(Map.of(name, "more.conf"), 15)).isEqualTo(expected);
+        assertThat(ParameterReview.inAnyVersion(Map.of(name, "more.conf"))).isEqualTo(expected);
     }
 
     @Test

@@ -113,9 +113,15 @@ class UsableParametersTest {
         assertThat(usable.values()).isEmpty();
         assertThat(usable.warnings())
                 .containsExactly("postgresql.parameters.work mem: invalid parameter name; it is ignored");
-        assertThat(UsableParameters.of(Map.of("include", "/etc/x.conf"), SettingsTable.of(15))
-                        .values())
-                .isEmpty();
+    }
+
+    @Test
+    void an_include_directive_is_not_written_and_is_no_problem_of_the_member() {
+        var usable = UsableParameters.of(Map.of("Include", "/etc/x.conf"), SettingsTable.of(15));
+
+        assertThat(usable.values()).isEmpty();
+        assertThat(usable.refused()).isEmpty();
+        assertThat(usable.warnings()).hasSize(1);
     }
 
     @Test

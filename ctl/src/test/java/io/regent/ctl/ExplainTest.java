@@ -9,6 +9,8 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,8 +54,50 @@ class ExplainTest {
     }
 
     @Test
+    void the_summary_says_what_happened_and_what_a_promotion_waits_for() {
+        Outcome outcome = members.cluster().put("leader", "").run("explain", "--cluster", "demo");
+
+        assertThat(outcome.output())
+                .startsWith("pg-1 lost the leader lease at ")
+                .contains("Open problems (regentctl list has the next steps):\n  Writes are blocked (no_leader)")
+                .contains("""
+                        Now:
+                          pg-1: no action. I am (pg-1), the leader with the lock
+                          pg-2: not eligible for promotion because my replication lag exceeds maximum_lag_on_failover: 48 MB behind, limit 1 MB
+                              pg-1 unknown: did not answer: connection refused
+
+                        Latest decisions (2 of 2 in the last hour; --all shows all, with their inputs):
+                        """)
+                .doesNotContain("seen:");
+    }
+
+    @Test
+    void the_summary_of_a_long_journal_fits_one_screen() {
+        String entries = IntStream.range(0, 200)
+                .mapToObj(
+                        i -> """
+                        {"first": "%1$s", "last": "%1$s", "cycles": 1, "rule": "D-1", "decision": "step %2$d", "facts": {"a": "b"}}""".formatted(Instant.parse("2026-03-01T13:00:00Z").plusSeconds(i), i))
+                .collect(Collectors.joining(",", "{\"decisions\": [", "]}"));
+        members.answering("pg-3", "GET /decisions?since=1h", 200, entries);
+
+        String summary = members.cluster()
+                .onScreen(200)
+                .run("explain", "--cluster", "demo")
+                .output();
+
+        assertThat(summary.lines()).hasSizeLessThan(25);
+        assertThat(summary)
+                .contains("  pg-3: step 199\n", "(10 of 202 ", "step 190 ")
+                .doesNotContain("step 189 ");
+        assertThat(members.cluster()
+                        .run("explain", "--cluster", "demo", "--since", "1h")
+                        .output())
+                .contains("step 0 ", "seen: a: b");
+    }
+
+    @Test
     void what_all_members_decided_is_one_story_in_the_order_of_time() {
-        Outcome outcome = members.cluster().run("explain", "--cluster", "demo");
+        Outcome outcome = members.cluster().run("explain", "--cluster", "demo", "--all");
 
         assertThat(outcome.errors()).isEmpty();
         assertThat(outcome.code()).isZero();
@@ -87,7 +131,7 @@ class ExplainTest {
     void on_a_screen_the_headline_is_also_the_last_line() {
         var lines = members.cluster()
                 .onScreen(200)
-                .run("explain", "--cluster", "demo")
+                .run("explain", "--cluster", "demo", "--all")
                 .output()
                 .lines()
                 .toList();

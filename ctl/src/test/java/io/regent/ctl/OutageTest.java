@@ -159,7 +159,7 @@ class OutageTest {
                 {"decisions": [{"first": "2026-03-01T12:00:00Z", "last": "2026-03-01T12:00:00Z", "cycles": 1, "rule": "D-1",
                  "decision": "demoting, because the DCS is silent", "steps": [], "facts": {}, "figures": {}, "findings": []}]}""");
 
-        Outcome outcome = outage().run("explain");
+        Outcome outcome = outage().run("explain", "--all");
 
         assertThat(outcome.output().lines())
                 .hasSize(3)

@@ -1,6 +1,7 @@
 package io.regent.ctl.command;
 
 import io.regent.ctl.output.DecisionsText;
+import io.regent.ctl.output.ExplanationText;
 import io.regent.ctl.output.Format;
 import io.regent.ctl.output.ReportedDecision;
 import io.regent.ctl.session.CommandContext;
@@ -26,8 +27,9 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
-/** {@code explain}: what the members decided and why, merged by time. */
+/** {@code explain}: what happened last and what is awaited, or all decisions of the members, merged by time. */
 public final class ExplainCommand implements Command {
 
     private static final List<String> FORMATS = List.of("pretty", "json");
@@ -48,7 +50,8 @@ public final class ExplainCommand implements Command {
         CommonArguments.members(syntax);
         syntax.text("Cluster name (default: scope in the configuration file)", "--cluster");
         syntax.text(
-                "Show decisions since this date, time or interval (e.g. 2026-03-01, 10:30, 15m, 2h) [1h]", "--since");
+                "Show all decisions since this date, time or interval (e.g. 2026-03-01, 10:30, 15m, 2h)", "--since");
+        syntax.flag("Show all decisions of the last hour with their inputs, instead of a summary", "--all");
         syntax.flag("Show only each member's last decision, even if it changed nothing", "--last");
         syntax.choice("Output format", FORMATS, "--format", "-f");
     }
@@ -76,6 +79,8 @@ public final class ExplainCommand implements Command {
             Optional<String> headline = arguments.has("--last")
                     ? Optional.empty()
                     : DecisionsText.headline(reportedDecisions, ZonedDateTime.now(ZoneId.systemDefault()));
+            boolean isSummary = Stream.of("--all", "--last").noneMatch(arguments::has)
+                    && arguments.text("--since").isEmpty();
             commandContext
                     .terminal()
                     .print(
@@ -84,8 +89,17 @@ public final class ExplainCommand implements Command {
                                             dcsCluster.name(), headline, reportedDecisions, unreachableMembers)
                                     : headline.map(sentence -> sentence + "\n\n")
                                                     .orElse("")
-                                            + DecisionsText.timeline(reportedDecisions, ZoneId.systemDefault()));
-            if (format == Format.PRETTY && commandContext.terminal().columns().isPresent()) {
+                                            + (isSummary
+                                                    ? ExplanationText.of(
+                                                            readResult.cluster(),
+                                                            readResult.unreachableCause(),
+                                                            reportedDecisions,
+                                                            ZonedDateTime.now(ZoneId.systemDefault()))
+                                                    : DecisionsText.timeline(
+                                                            reportedDecisions, ZoneId.systemDefault())));
+            if (format == Format.PRETTY
+                    && !isSummary
+                    && commandContext.terminal().columns().isPresent()) {
                 // The first line has usually scrolled off the screen.
                 headline.ifPresent(sentence -> commandContext.terminal().printLine("\n" + sentence));
             }

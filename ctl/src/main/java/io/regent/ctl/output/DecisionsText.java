@@ -73,18 +73,26 @@ public final class DecisionsText {
      * @param zone the time zone of the timestamps
      */
     public static String timeline(List<ReportedDecision> reported, ZoneId zone) {
-        int widest = reported.stream()
-                .mapToInt(decision -> decision.member().value().length())
-                .max()
-                .orElse(0);
-        return reported.stream()
-                .sorted(BY_TIME)
-                .flatMap(decision -> lines(decision, widest, TIME.withZone(zone)))
+        return entries(reported, zone)
+                .flatMap(List::stream)
                 .map(line -> line + "\n")
                 .collect(Collectors.joining());
     }
 
-    private static Stream<String> lines(ReportedDecision decision, int widest, DateTimeFormatter time) {
+    /** The first line of each entry of the {@link #timeline}, without a newline. */
+    static List<String> oneLineEach(List<ReportedDecision> reported, ZoneId zone) {
+        return entries(reported, zone).map(List::getFirst).toList();
+    }
+
+    private static Stream<List<String>> entries(List<ReportedDecision> reported, ZoneId zone) {
+        int widest = reported.stream()
+                .mapToInt(decision -> decision.member().value().length())
+                .max()
+                .orElse(0);
+        return reported.stream().sorted(BY_TIME).map(decision -> lines(decision, widest, TIME.withZone(zone)));
+    }
+
+    private static List<String> lines(ReportedDecision decision, int widest, DateTimeFormatter time) {
         DecisionEntry entry = decision.entry();
         var lines = new ArrayList<String>();
         String repetitions =
@@ -109,7 +117,7 @@ public final class DecisionsText {
                 .reduce((one, other) -> one + "; " + other)
                 .ifPresent(inputs -> lines.add("    seen: " + inputs));
         entry.findings().forEach(finding -> lines.add("    " + finding.text()));
-        return lines.stream();
+        return lines;
     }
 
     private static String padded(String text, int width) {

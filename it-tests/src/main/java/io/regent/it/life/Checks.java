@@ -133,7 +133,7 @@ final class Checks {
                 .ifPresent(host -> lifecycle
                         .lab
                         .transcript()
-                        .output(host.run("regentctl list -e || :; regentctl doctor || :; regentctl explain")
+                        .output(host.run("regentctl list -e || :; regentctl doctor || :; regentctl explain --since 1h")
                                 .output()));
     }
 }

@@ -171,7 +171,7 @@ class UpgradeTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-            plan                            | --to: is missing
+            run                             | --to: is missing
             plan --to 17                    | above the running version 17
             plan --to 180                   | --to: 180 is not allowed
             run --to 18 --keep pg-1         | pg-2, pg-3, none

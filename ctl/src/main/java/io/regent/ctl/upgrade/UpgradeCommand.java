@@ -11,6 +11,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.operation.model.OperationRequest;
 import io.regent.operation.model.Submission;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -42,7 +43,7 @@ public final class UpgradeCommand implements Command {
         syntax.argument(ACTION, "1", "plan", "rehearse", "run", "status", "resume", "abort", "rollback", "finish");
         CommonArguments.optionalCluster(syntax);
         CommonArguments.group(syntax);
-        syntax.option("INTEGER", "The new major version, like 18", TO);
+        syntax.option("INTEGER", "The new major version, like 18 [for plan: the newest on this host]", TO);
         syntax.choice("How pg_upgrade transfers files [link]", UpgradeRecord.Goal.MODES, MODE);
         syntax.text("Directory of the new binaries on every host [found beside the old ones]", BIN_DIR);
         syntax.text("The standby that stays on the old version for a rollback, or none [one of two or more]", KEEP);
@@ -76,7 +77,13 @@ public final class UpgradeCommand implements Command {
                     new UpgradeSubcommands(dcsCluster, timeout, arguments.has(CommonArguments.FORCE), commandContext);
             version(arguments).ifPresent(subcommands::refuseOtherVersion);
             switch (action) {
-                case "plan" -> subcommands.plan(startRequest(arguments));
+                case "plan" ->
+                    subcommands.plan(startRequest(
+                            arguments,
+                            version(arguments)
+                                    .orElseGet(() -> InstalledVersion.newest(
+                                            Path.of("/"),
+                                            commandContext.memberApis().serverVersion(dcsCluster.read())))));
                 case "rehearse" -> subcommands.rehearse(startRequest(arguments), member, path(arguments, SCRIPT));
                 case "run" -> subcommands.run(startRequest(arguments));
                 case "resume" -> subcommands.resume();
@@ -89,9 +96,15 @@ public final class UpgradeCommand implements Command {
     }
 
     private static OperationRequest.StartUpgrade startRequest(ParsedArguments arguments) {
-        return new OperationRequest.StartUpgrade(
+        return startRequest(
+                arguments,
                 version(arguments)
-                        .orElseThrow(() -> new Refusal("--to: is missing, it must be a major version like 18")),
+                        .orElseThrow(() -> new Refusal("--to: is missing, it must be a major version like 18")));
+    }
+
+    private static OperationRequest.StartUpgrade startRequest(ParsedArguments arguments, int version) {
+        return new OperationRequest.StartUpgrade(
+                version,
                 arguments.text(MODE).orElse(UpgradeRecord.Goal.MODES.getFirst()),
                 path(arguments, BIN_DIR),
                 arguments.text(KEEP));

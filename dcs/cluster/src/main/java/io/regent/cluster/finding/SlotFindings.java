@@ -105,8 +105,8 @@ public final class SlotFindings {
                         edit + " -s regent.logical_slot_failover=true");
             case OLD_VERSION ->
                 new Remedy(
-                        "A switchover is safe only to a standby that has the slot. For failovers, upgrade to PostgreSQL 17 or later:",
-                        commands.command("upgrade plan") + " --to 18");
+                        "A switchover is safe only to a standby that has the slot. For failovers, install PostgreSQL 17 or later on every host, and plan the upgrade:",
+                        commands.command("upgrade plan"));
             case ASYNCHRONOUS ->
                 new Remedy(
                         "A switchover is safe only to a standby that has the slot. For failovers, turn synchronous replication on:",

@@ -33,7 +33,8 @@ const FAULTS = { 'standby-unfit': 'Unfit', 'member-drained': 'Drained', 'standby
 const rated = (tone, text, ...details) => ({ tone, text, details: details.filter(Boolean) });
 const byTone = (one, other) => TONES.indexOf(one.tone) - TONES.indexOf(other.tone);
 /** The findings come worst first. */
-const toneOf = (cluster, ids, otherwise = 'neutral') => cluster.troubles.find(({ id }) => ids.includes(id))?.severity ?? otherwise;
+const toneOf = (cluster, ids, otherwise = 'neutral') =>
+  cluster.troubles.find(({ id, includes = [] }) => [id, ...includes].some(one => ids.includes(one)))?.severity ?? otherwise;
 const leaderOf = cluster => cluster.members.find(member => member.name === cluster.leader);
 /** Without the DCS, this member may be the one that is cut off. */
 const viewpoint = cluster => !cluster.dcs.reachable && `As seen from ${cluster.member}`;

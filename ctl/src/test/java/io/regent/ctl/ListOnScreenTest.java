@@ -131,8 +131,24 @@ class ListOnScreenTest {
                      regentctl reinit demo 'it'\\''s 3'
                  WARNING: The member with the replication slot pg_1 is missing from the DCS: its
                    agent or host is down or unreachable.
-                   Next: Start its host or its agent. The member rejoins automatically.
+                   Next: Wait for it, or start its host or its agent. The member rejoins
+                     automatically.
                 """);
+    }
+
+    @Test
+    void a_lost_member_stays_in_the_table_but_only_on_a_terminal() {
+        var cli = new Cli().put("leader", "pg-1");
+        cli.put("status", "{\"retain_slots\":[\"pg_1\",\"pg_2\",\"pg_3\"]}");
+        cli.put("history", "[[1,100,\"\",\"2026-03-01T12:00:00+00:00\",\"pg-2\"]]");
+        cli.put("members/pg-1", "{\"state\":\"running\",\"role\":\"primary\"}");
+
+        assertThat(cli.run("list", "demo").output()).doesNotContain("pg-2", "pg_3");
+        assertThat(cli.onScreen(80).run("list", "demo", "-f", "tsv").output()).doesNotContain("pg-2", "pg_3");
+        assertThat(cli.run("list", "demo").output())
+                .containsPattern("\\| pg-2 [ |]+ missing \\|")
+                .containsPattern("\\| \\(slot pg_3\\) [ |]+ missing \\|")
+                .contains("WARNING: pg-2 is missing from the DCS");
     }
 
     @Test

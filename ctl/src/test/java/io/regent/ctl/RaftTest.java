@@ -85,11 +85,11 @@ class RaftTest {
         members.removeLast().close();
 
         await(this::list, "Voter %s of the embedded DCS is unreachable. 2 of 3 voters are up".formatted(third));
-        await(this::list, "regentctl raft remove " + third);
+        await(this::list, "Wait for the voter, or start its host or its agent");
         try (var _ = new ServerSocket(Integer.parseInt(third.split(":", -1)[1]), 5, InetAddress.getLoopbackAddress())) {
             await(this::list, "Voter %s of the embedded DCS could not be checked (timed out".formatted(third));
             assertThat(list()).doesNotContain("raft remove");
-            await(() -> run("", "status").output(), "regentctl raft remove " + third);
+            await(() -> run("", "status").output(), "Voter %s of the embedded DCS is unreachable".formatted(third));
         }
         await(() -> run("", "remove", third, "--force").output(), "Success");
         assertThat(list()).doesNotContain(third);

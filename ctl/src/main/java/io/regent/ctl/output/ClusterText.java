@@ -3,7 +3,9 @@ package io.regent.ctl.output;
 import io.regent.cluster.finding.Finding;
 import io.regent.cluster.finding.FindingInputs;
 import io.regent.cluster.finding.Findings;
+import io.regent.cluster.finding.LostHosts;
 import io.regent.cluster.finding.MemberFindings;
+import io.regent.cluster.finding.MissingMember;
 import io.regent.cluster.finding.RemedyCommands;
 import io.regent.cluster.finding.RetentionFindings;
 import io.regent.cluster.finding.SlotFindings;
@@ -87,7 +89,11 @@ public final class ClusterText {
             Optional<Quorum> quorum,
             Instant now,
             int columns) {
-        var fitted = FittedTable.of(MemberTableData.of(namedCluster, Style.TABLE, columnSet, site), columns);
+        Function<Part, FindingInputs> inputs = part -> FindingInputs.of(part.cluster(), unreachableCause, quorum, now);
+        // The site of a missing member is unknown.
+        Function<Part, List<MissingMember>> missing =
+                part -> site.isEmpty() ? MissingMember.in(inputs.apply(part)) : List.of();
+        var fitted = FittedTable.of(MemberTableData.withMissing(namedCluster, columnSet, site, missing), columns);
         var text = new StringBuilder(Table.of(fitted.sheet(), title(namedCluster)))
                 .append(LineWrapper.wrap(
                         fitted.footer() + (unreachableCause.isPresent() ? " " + FROM_MEMBERS_NOTE + "\n" : ""),
@@ -95,9 +101,9 @@ public final class ClusterText {
         for (Part part : namedCluster.parts()) {
             Cluster cluster = part.cluster();
             String notes = progressNotes(cluster) + (columnSet == ColumnSet.EXTENDED ? slots(cluster) : "");
-            List<Finding> findings = Findings.of(
-                    FindingInputs.of(cluster, unreachableCause, quorum, now),
-                    new RemedyCommands(namedCluster.name(), part.group()));
+            List<Finding> findings = LostHosts.merged(
+                    Findings.of(inputs.apply(part), new RemedyCommands(namedCluster.name(), part.group())),
+                    inputs.apply(part));
             text.append(withGroupHeading(
                     namedCluster, part, LineWrapper.wrap(notes, columns) + FindingsText.of(findings, columns)));
         }

@@ -1,5 +1,6 @@
 package io.regent.ctl.output;
 
+import io.regent.cluster.finding.MissingMember;
 import io.regent.ctl.output.Column.Alignment;
 import io.regent.ctl.output.NamedCluster.Part;
 import io.regent.dcs.Cluster;
@@ -7,6 +8,7 @@ import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberData.PendingChange;
 import io.regent.dcs.MemberData.RestartSchedule;
+import io.regent.dcs.MemberName;
 import io.regent.postgres.wal.Lsn;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
@@ -72,10 +74,19 @@ public final class MemberTableData {
 
     /** The rows of a cluster, or of all groups of a Citus cluster. */
     public static TableData of(NamedCluster namedCluster, Style style, ColumnSet columnSet, Optional<String> site) {
-        return new MemberTableData(namedCluster, style).sheet(columnSet, site);
+        return new MemberTableData(namedCluster, style).sheet(columnSet, site, _ -> List.of());
     }
 
-    private TableData sheet(ColumnSet columnSet, Optional<String> site) {
+    /** The table for a terminal, which also has a row for each missing member. */
+    static TableData withMissing(
+            NamedCluster namedCluster,
+            ColumnSet columnSet,
+            Optional<String> site,
+            Function<Part, List<MissingMember>> missing) {
+        return new MemberTableData(namedCluster, Style.TABLE).sheet(columnSet, site, missing);
+    }
+
+    private TableData sheet(ColumnSet columnSet, Optional<String> site, Function<Part, List<MissingMember>> missing) {
         List<OptionalColumn> extras = Stream.of(
                         new OptionalColumn("Pending restart", member -> member.pendingRestart() ? "*" : ""),
                         new OptionalColumn("Pending restart reason", this::reason),
@@ -89,11 +100,25 @@ public final class MemberTableData {
                 && members.stream().anyMatch(member -> !addresses(member).isEmpty())) {
             extras.add(new OptionalColumn("VIP", MemberTableData::addresses));
         }
+        List<Column> columns = columns(extras);
         return new TableData(
-                columns(extras),
+                columns,
                 namedCluster.parts().stream()
-                        .flatMap(part -> rows(part, extras, site))
+                        .flatMap(part -> Stream.concat(
+                                rows(part, extras, site),
+                                missing.apply(part).stream().map(member -> row(part, member, columns))))
                         .toList());
+    }
+
+    private static List<Object> row(Part part, MissingMember member, List<Column> columns) {
+        return columns.stream()
+                .<Object>map(column -> switch (column.title()) {
+                    case "Group" -> part.group().<Object>map(group -> group).orElse("");
+                    case "Member" -> member.name().map(MemberName::value).orElse("(slot %s)".formatted(member.slot()));
+                    case "State" -> "missing";
+                    default -> "";
+                })
+                .toList();
     }
 
     private Stream<List<Object>> rows(Part part, List<OptionalColumn> extras, Optional<String> site) {

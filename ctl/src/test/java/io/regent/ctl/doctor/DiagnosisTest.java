@@ -458,12 +458,12 @@ class DiagnosisTest {
                         Check.DCS_VOTER_MISSING,
                         ill -> ill.embedded(Map.of()).voters(List.of("a", "b", "c", "d"), "d"),
                         "Voter d:2222 of the embedded DCS is unreachable. 3 of 4 voters are up: the DCS survives no further loss",
-                        "regentctl -c /etc/regent/regent.yml raft remove d:2222"),
+                        "regentctl -c /etc/regent/regent.yml raft status"),
                 new Ill(
                         Check.DCS_VOTER_MISSING,
                         ill -> ill.embedded(Map.of()).voters(List.of("a", "b", "c", "d", "e"), "e"),
                         "the DCS survives 1 further loss",
-                        "raft remove e:2222"),
+                        "raft status"),
                 new Ill(
                         Check.DCS_VOTER_MISSING,
                         ill -> ill.embedded(Map.of()).voters(List.of("a", "b", "c"), "b", "c"),

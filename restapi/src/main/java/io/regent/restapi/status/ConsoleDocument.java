@@ -8,6 +8,7 @@ import io.regent.cluster.RunningBackupWarning;
 import io.regent.cluster.SlotRisks;
 import io.regent.cluster.UnloggedWarning;
 import io.regent.cluster.finding.Finding;
+import io.regent.cluster.finding.LostHosts;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterModes;
 import io.regent.dcs.Fitness;
@@ -110,7 +111,7 @@ public final class ConsoleDocument {
     }
 
     private List<Map<String, Object>> findings(Predicate<Finding> wanted) {
-        return observedCluster.findings().stream()
+        return LostHosts.merged(observedCluster.findings(), observedCluster.evidence()).stream()
                 .filter(wanted)
                 .map(FindingDocument::of)
                 .map(JsonBinding::toMap)

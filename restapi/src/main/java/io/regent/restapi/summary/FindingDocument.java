@@ -1,6 +1,7 @@
 package io.regent.restapi.summary;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.regent.cluster.finding.Check;
 import io.regent.cluster.finding.Finding;
 import io.regent.cluster.finding.Severity;
 import io.regent.dcs.MemberName;
@@ -13,6 +14,7 @@ import java.util.Optional;
  *
  * @param text the cause
  * @param next the remedy, which {@code command} carries out
+ * @param includes the IDs of the findings that follow from this one, and are among its details
  */
 public record FindingDocument(
         Severity severity,
@@ -22,7 +24,8 @@ public record FindingDocument(
         String next,
         Optional<String> command,
         String id,
-        Optional<String> subject) {
+        Optional<String> subject,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> includes) {
 
     public static FindingDocument of(Finding finding) {
         return new FindingDocument(
@@ -33,6 +36,7 @@ public record FindingDocument(
                 finding.remedy().text(),
                 finding.remedy().command(),
                 finding.check().id(),
-                finding.subject().map(MemberName::value));
+                finding.subject().map(MemberName::value),
+                finding.includes().stream().map(Check::id).toList());
     }
 }

@@ -245,7 +245,7 @@ class ConsoleDocumentTest {
                 .contains(
                         "severity=warning, text=Voter c:2222 of the embedded DCS is unreachable",
                         "survives no further loss",
-                        "command=regentctl raft remove c:2222");
+                        "command=regentctl raft status");
         assertThat(of(TestNode.leader().withUnreachableVoters("b:2222", "c:2222"))
                         .get("troubles"))
                 .asString()

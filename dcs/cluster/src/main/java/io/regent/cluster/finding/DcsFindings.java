@@ -105,7 +105,7 @@ public final class DcsFindings {
                 ? new Remedy(
                         start + " Only if they are permanently lost and powered off, run:", program + " raft recover")
                 : new Remedy(
-                        "Start the missing voter. If it is gone for good, remove it (and keep at least three voters):",
-                        program + " raft remove " + quorum.missing().firstKey());
+                        "Wait for the voter, or start its host or its agent. If the host is lost permanently, see \"Replace a host\" in docs/replicas.md. To check the voters:",
+                        program + " raft status");
     }
 }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param since when it began, where that is known
  * @param facts the facts that an operator accepts by acknowledging the finding; empty to use the lines of its text; see
  *     {@link #acknowledgeableFacts}
+ * @param includes the kinds of the findings that {@link LostHosts} has merged into this one
  */
 public record Finding(
         Check check,
@@ -27,28 +28,39 @@ public record Finding(
         List<String> details,
         Remedy remedy,
         Optional<Instant> since,
-        Map<String, Long> facts) {
+        Map<String, Long> facts,
+        List<Check> includes) {
 
     public Finding {
+        includes = List.copyOf(includes);
         details = List.copyOf(details);
         facts = Map.copyOf(facts);
     }
 
     /** Creates a finding with the default severity of its check. */
     public Finding(Check check, String cause, Remedy remedy) {
-        this(check, check.severity(), Optional.empty(), cause, List.of(), remedy, Optional.empty(), Map.of());
+        this(
+                check,
+                check.severity(),
+                Optional.empty(),
+                cause,
+                List.of(),
+                remedy,
+                Optional.empty(),
+                Map.of(),
+                List.of());
     }
 
     Finding about(MemberName member) {
-        return new Finding(check, severity, Optional.of(member), cause, details, remedy, since, facts);
+        return new Finding(check, severity, Optional.of(member), cause, details, remedy, since, facts, includes);
     }
 
     Finding with(List<String> lines) {
-        return new Finding(check, severity, subject, cause, lines, remedy, since, facts);
+        return new Finding(check, severity, subject, cause, lines, remedy, since, facts, includes);
     }
 
     Finding since(Instant time) {
-        return new Finding(check, severity, subject, cause, details, remedy, Optional.of(time), facts);
+        return new Finding(check, severity, subject, cause, details, remedy, Optional.of(time), facts, includes);
     }
 
     /**
@@ -56,11 +68,24 @@ public record Finding(
      * gets no worse, as with a measured value: each change of the text would otherwise end the acknowledgement.
      */
     Finding withFacts(Map<String, Long> sizes) {
-        return new Finding(check, severity, subject, cause, details, remedy, since, sizes);
+        return new Finding(check, severity, subject, cause, details, remedy, since, sizes, includes);
+    }
+
+    /** A copy that has the texts of these findings as details. */
+    Finding including(List<Finding> consequences) {
+        List<String> lines = Stream.concat(
+                        details.stream(), consequences.stream().flatMap(Finding::lines))
+                .toList();
+        List<Check> checks = consequences.stream().map(Finding::check).toList();
+        return new Finding(check, severity, subject, cause, lines, remedy, since, facts, checks);
+    }
+
+    private Stream<String> lines() {
+        return Stream.concat(Stream.of(cause), details.stream());
     }
 
     Finding acknowledged(String label) {
-        return new Finding(check, Severity.NOTICE, subject, label + cause, details, remedy, since, facts);
+        return new Finding(check, Severity.NOTICE, subject, label + cause, details, remedy, since, facts, includes);
     }
 
     /**
@@ -69,7 +94,7 @@ public record Finding(
      * line of the finding's text is a fact.
      */
     public Map<String, Long> acknowledgeableFacts() {
-        return facts.isEmpty() ? factsWithoutSize(Stream.concat(Stream.of(cause), details.stream())) : facts;
+        return facts.isEmpty() ? factsWithoutSize(lines()) : facts;
     }
 
     /** Gives each fact the size 0, so that an acknowledgement applies for as long as the fact stays the same. */
@@ -79,7 +104,7 @@ public record Finding(
 
     /** A copy with another severity. */
     public Finding withSeverity(Severity other) {
-        return new Finding(check, other, subject, cause, details, remedy, since, facts);
+        return new Finding(check, other, subject, cause, details, remedy, since, facts, includes);
     }
 
     /** A copy with another severity if the condition holds; otherwise this finding. */

@@ -10,14 +10,10 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.postgres.LoginFailure;
-import io.regent.postgres.SlotName;
 import java.time.Instant;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The findings about individual members. Most of them are critical if the member is the leader. */
@@ -40,17 +36,16 @@ public record MemberFindings(FindingInputs evidence, RemedyCommands advice) {
     };
 
     private static final Remedy START_MEMBER =
-            new Remedy("Start its host or its agent. The member rejoins automatically.");
+            new Remedy("Wait for it, or start its host or its agent. The member rejoins automatically.");
     private static final Remedy CHECK_AGENT =
             new Remedy("Check its host and the network, and its agent there:", "systemctl status regent patroni");
 
     Stream<Finding> all() {
         return Stream.of(
                         cluster().members().stream().flatMap(this::of),
-                        evidence.missing().entrySet().stream()
-                                .filter(member -> !membersWithPacketLoss().contains(member.getKey()))
-                                .map(MemberFindings::missing),
-                        missingMembersByRetainedSlots(),
+                        MissingMember.in(evidence).stream()
+                                .filter(member -> !losesLargePackets(member))
+                                .map(this::missing),
                         Drain.members(cluster()).stream().map(this::drained))
                 .flatMap(Function.identity());
     }
@@ -182,40 +177,28 @@ public record MemberFindings(FindingInputs evidence, RemedyCommands advice) {
                         CHECK_AGENT));
     }
 
-    private static Finding missing(Map.Entry<String, Instant> member) {
-        return new Finding(
-                        Check.MEMBER_MISSING,
-                        "%s is missing from the DCS: its agent or host is down or unreachable."
-                                .formatted(member.getKey()),
-                        START_MEMBER)
-                .about(new MemberName(member.getKey()))
-                .since(member.getValue());
+    private Finding missing(MissingMember member) {
+        var finding = new Finding(
+                Check.MEMBER_MISSING,
+                "%s is missing from the DCS: its agent or host is down or unreachable."
+                        .formatted(member.name()
+                                .map(MemberName::value)
+                                .orElse("The member with the replication slot " + member.slot())),
+                member.name()
+                        .filter(_ -> member.isLongAbsent())
+                        .map(name -> new Remedy(
+                                "Start its host or its agent if you can. If the host is lost permanently, replace it:",
+                                advice.command("member replace", name)))
+                        .orElse(START_MEMBER));
+        Finding named = member.name().map(finding::about).orElse(finding);
+        return member.since().map(named::since).orElse(named);
     }
 
-    /**
-     * Finds missing members by their replication slots. A member key expires when its agent is gone, but the status key retains the slot's name for a while.
-     */
-    private Stream<Finding> missingMembersByRetainedSlots() {
-        Set<String> reportedSlots = Stream.concat(
-                        cluster().members().stream().map(member -> member.name().value()),
-                        Stream.concat(evidence.missing().keySet().stream(), membersWithPacketLoss().stream()))
-                .map(SlotName::of)
-                .collect(Collectors.toSet());
-        return cluster().status().retainSlots().stream()
-                .filter(slot ->
-                        !reportedSlots.contains(slot) && !cluster().members().isEmpty())
-                .map(slot -> new Finding(
-                        Check.MEMBER_MISSING,
-                        "The member with the replication slot %s is missing from the DCS: its agent or host is down or unreachable."
-                                .formatted(slot),
-                        START_MEMBER));
-    }
-
-    /** The members whose network path drops large packets. They are not down, and {@link NetworkFindings} reports why they are missing. */
-    private List<String> membersWithPacketLoss() {
-        return NetworkFindings.losingLargePackets(cluster()).stream()
-                .map(MemberName::value)
-                .toList();
+    /** Whether the member's network path drops large packets. It is not down then, and {@link NetworkFindings} reports why it is missing. */
+    private boolean losesLargePackets(MissingMember member) {
+        return member.name()
+                .filter(NetworkFindings.losingLargePackets(cluster())::contains)
+                .isPresent();
     }
 
     private Finding drained(MemberName member) {

@@ -21,8 +21,8 @@ class FindingsTest {
     private static final Absence DOWN = new Absence.Unreachable();
 
     @Test
-    void only_a_voter_that_is_known_to_be_down_may_be_removed() {
-        assertThat(voters(Map.of("c", DOWN))).isEqualTo("warning dcs-voter-missing: regentctl raft remove c");
+    void the_removal_of_a_voter_is_never_advised() {
+        assertThat(voters(Map.of("c", DOWN))).isEqualTo("warning dcs-voter-missing: regentctl raft status");
         assertThat(voters(Map.of("c", new Absence.Unknown("timed out"))))
                 .isEqualTo("warning dcs-voter-unknown: regentctl raft status");
         assertThat(voters(Map.of("c", new Absence.NotVoting("No space left on device"))))

@@ -55,7 +55,7 @@ class RestoreManualIT {
         repository.archiveNow();
         assertThat(restored.restore("--to", "latest", "--check", "--timeline", "1")
                         .orFail())
-                .contains("timeline 1,", "drops, truncates");
+                .contains("timeline 1,", "drops table public.orders in database postgres");
         assertThat(restored.restore(
                                 "--to",
                                 "xid:" + restored.commit("INSERT INTO orders VALUES (0)"),

@@ -102,30 +102,25 @@ public record RestoreText(String cluster, ZoneId zone) {
     /** The last commit that is restored, and what comes next. */
     public String commits(NearbyCommits commits) {
         List<Commit> last = commits.last().stream().toList();
-        return rows("Earlier", lines(commits.restoredRemovals(), last))
-                + rows("Last commit", commits.last().map(this::commit).orElse("none since the backup began"))
+        return rows("Earlier", lines(commits.restoredRemovals(), last, commits))
+                + rows("Last commit", last.isEmpty() ? "none since the backup began" : lines(last, List.of(), commits))
                 + rows(
                         "Excluded",
-                        commits.next().isEmpty() ? "no later commit in the WAL" : lines(commits.next(), List.of()))
-                + rows("Later", lines(commits.excludedRemovals(), commits.next()));
+                        commits.next().isEmpty()
+                                ? "no later commit in the WAL"
+                                : lines(commits.next(), List.of(), commits))
+                + rows("Later", lines(commits.excludedRemovals(), commits.next(), commits));
     }
 
-    private String lines(List<Commit> commits, List<Commit> shownElsewhere) {
+    private String lines(List<Commit> commits, List<Commit> shownElsewhere, NearbyCommits all) {
         return commits.stream()
                 .filter(commit -> !shownElsewhere.contains(commit))
-                .map(this::commit)
+                .map(commit -> "%s  xid %d%s"
+                        .formatted(
+                                time(commit.time(), ".SSSSSS"),
+                                commit.xid(),
+                                all.removal(commit).map("  "::concat).orElse("")))
                 .collect(Collectors.joining("\n"));
-    }
-
-    private String commit(Commit commit) {
-        return "%s  xid %d%s".formatted(time(commit.time(), ".SSSSSS"), commit.xid(), removal(commit));
-    }
-
-    private static String removal(Commit commit) {
-        if (commit.dropsDatabase()) {
-            return "  drops a database";
-        }
-        return commit.removesData() ? "  drops, truncates or rewrites a table or index" : "";
     }
 
     /** Lists the commands for a restored copy that awaits confirmation. */

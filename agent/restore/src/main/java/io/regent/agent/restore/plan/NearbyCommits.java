@@ -2,7 +2,9 @@ package io.regent.agent.restore.plan;
 
 import io.regent.agent.restore.plan.WaldumpRecord.Commit;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The commits around a recovery target, by which the operator judges whether it is the right one.
@@ -11,13 +13,29 @@ import java.util.Optional;
  * @param next the first few commits that are not restored
  * @param restoredRemovals the last few restored commits that have removed files, as {@code DROP TABLE} does
  * @param excludedRemovals the first few such commits that are not restored, as far as the WAL was read
+ * @param removedObjects what these commits have removed, in words, by transaction ID
  */
 public record NearbyCommits(
-        Optional<Commit> last, List<Commit> next, List<Commit> restoredRemovals, List<Commit> excludedRemovals) {
+        Optional<Commit> last,
+        List<Commit> next,
+        List<Commit> restoredRemovals,
+        List<Commit> excludedRemovals,
+        Map<Long, String> removedObjects) {
 
     public NearbyCommits {
         next = List.copyOf(next);
         restoredRemovals = List.copyOf(restoredRemovals);
         excludedRemovals = List.copyOf(excludedRemovals);
+        removedObjects = Map.copyOf(removedObjects);
+    }
+
+    /** Those of all these commits that remove data. */
+    public Stream<Commit> removals() {
+        return Stream.of(restoredRemovals, excludedRemovals).flatMap(List::stream);
+    }
+
+    /** What a commit removes, in words; empty if it removes nothing. */
+    public Optional<String> removal(Commit commit) {
+        return Optional.ofNullable(removedObjects.get(commit.xid())).or(() -> RemovedObjects.withoutNames(commit));
     }
 }

@@ -38,6 +38,7 @@ public record RestorePlan(
 
     private static final String LIMIT_PREFIX = "limit.";
     private static final String TABLESPACE_PREFIX = "tablespace.";
+    private static final String REMOVED_PREFIX = "removed.";
 
     /**
      * The base backup that the recovery starts from.
@@ -84,6 +85,7 @@ public record RestorePlan(
         fields.put("next_commits", text(commits.next()));
         fields.put("removals_in", text(commits.restoredRemovals()));
         fields.put("removals_out", text(commits.excludedRemovals()));
+        commits.removedObjects().forEach((xid, objects) -> fields.put(REMOVED_PREFIX + xid, objects));
         limits.forEach((name, value) -> fields.put(LIMIT_PREFIX + name, value.toString()));
         newTablespaces.forEach((oid, location) -> fields.put(TABLESPACE_PREFIX + oid, location));
         earlierVersion.ifPresent(major -> fields.put("earlier_version", major.toString()));
@@ -98,11 +100,14 @@ public record RestorePlan(
     public static RestorePlan of(Map<String, String> fields) {
         var limits = new HashMap<String, Integer>();
         var newTablespaces = new HashMap<String, String>();
+        var removedObjects = new HashMap<Long, String>();
         fields.forEach((name, value) -> {
             if (name.startsWith(LIMIT_PREFIX)) {
                 limits.put(name.substring(LIMIT_PREFIX.length()), Integer.valueOf(value));
             } else if (name.startsWith(TABLESPACE_PREFIX)) {
                 newTablespaces.put(name.substring(TABLESPACE_PREFIX.length()), value);
+            } else if (name.startsWith(REMOVED_PREFIX)) {
+                removedObjects.put(Long.valueOf(name.substring(REMOVED_PREFIX.length())), value);
             }
         });
         return new RestorePlan(
@@ -127,7 +132,8 @@ public record RestorePlan(
                         commits(fields, "last_commit").stream().findFirst(),
                         commits(fields, "next_commits"),
                         commits(fields, "removals_in"),
-                        commits(fields, "removals_out")),
+                        commits(fields, "removals_out"),
+                        removedObjects),
                 limits,
                 newTablespaces,
                 Optional.ofNullable(fields.get("earlier_version")).map(Integer::valueOf));

@@ -214,7 +214,8 @@ record RestorePlanner(
                 backup.summary(),
                 new RestorePlan.PlannedWal(backup.start().lsn().bytesBehind(stop.lsn()), found.unarchived()),
                 stop,
-                search.commits(),
+                search.namedCommits(new LocalCatalogNames(
+                        settings, !request.isStandalone() && earlierVersion().isEmpty())),
                 search.limits(),
                 search.createdTablespaces().stream()
                         .collect(Collectors.toMap(

@@ -1,5 +1,8 @@
 package io.regent.agent.restore.tool;
 
+import io.regent.agent.restore.plan.RemovedObjects;
+import io.regent.agent.restore.plan.TargetSearch;
+import io.regent.agent.restore.plan.WaldumpRecord;
 import io.regent.postgres.server.Program;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.Timeline;
@@ -40,7 +43,7 @@ record WalDump(String program, Path scratch, int segmentBytes) {
         return scratch.resolve(new WalSegment(Timeline.FIRST, number).fileName(segmentBytes));
     }
 
-    /** Lists the records from an LSN to the end of a segment, for {@link #records}. */
+    /** Lists the records from an LSN to the end of a segment, for {@link #feed}. */
     Result run(Lsn start, long last) throws IOException, InterruptedException, RestoreFailure {
         // Delete the previous output instead of overwriting it. ext4 and XFS flush a truncated and rewritten file to
         // disk, while a new file stays in the page cache.
@@ -83,8 +86,31 @@ record WalDump(String program, Path scratch, int segmentBytes) {
         return record.lookingAt() ? Optional.of(Lsn.parse(record.group(1))) : Optional.empty();
     }
 
+    /**
+     * Passes the records of the last run to the search. A record's description may contain user text
+     * with line breaks, so a line counts only if it links to the previous record and lies within the valid WAL.
+     */
+    void feed(TargetSearch search, Lsn reachedLsn) throws IOException {
+        try (var records = records()) {
+            for (String line = records.readLine(); line != null; line = records.readLine()) {
+                Optional<WaldumpRecord> parsed = WaldumpRecord.parse(line, search.lastRecordLsn())
+                        .filter(walRecord -> !walRecord.lsn().isAfter(reachedLsn));
+                if (parsed.isEmpty()) {
+                    continue;
+                }
+                search.processRecord(parsed.get());
+                if (parsed.get() instanceof WaldumpRecord.Commit commit && commit.removesData()) {
+                    search.removedObjects().processCommit(commit, line, search.commits());
+                } else if (RemovedObjects.changesCatalog(line)) {
+                    new WalRecordReader(this)
+                            .passTo(search.removedObjects(), parsed.get().lsn());
+                }
+            }
+        }
+    }
+
     /** The lines of the last run. Names of restore points are in the encoding of their database; this reader tolerates what is not UTF-8. */
-    BufferedReader records() throws IOException {
+    private BufferedReader records() throws IOException {
         return new BufferedReader(
                 new InputStreamReader(Files.newInputStream(scratch.resolve("records")), StandardCharsets.UTF_8));
     }

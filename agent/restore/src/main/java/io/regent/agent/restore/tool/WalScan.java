@@ -1,7 +1,6 @@
 package io.regent.agent.restore.tool;
 
 import io.regent.agent.restore.plan.TargetSearch;
-import io.regent.agent.restore.plan.WaldumpRecord;
 import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.wal.Lsn;
@@ -62,7 +61,7 @@ record WalScan(SegmentSearch.Sources sources, WalExtent extent, WalDump dump, Pr
                 return new End(unarchived, endSearch(search, incomplete.orElse(segment), reachedLsn));
             }
             reachedLsn = read.get().validUpTo();
-            feedRecords(search, reachedLsn);
+            dump.feed(search, reachedLsn);
             keepEndsOfAncestors(number);
             unarchived += searching && !segment.isArchived() ? 1 : 0;
             if (extent.endsAt(reachedLsn)) {
@@ -78,20 +77,6 @@ record WalScan(SegmentSearch.Sources sources, WalExtent extent, WalDump dump, Pr
             run.reportBytes(from.bytesBehind(reachedLsn), OptionalLong.empty());
         }
         return new End(unarchived, Optional.empty());
-    }
-
-    /**
-     * Passes the records that {@code pg_waldump} has listed to the search. A record's description may contain user text
-     * with line breaks, so a line counts only if it links to the previous record and lies within the valid WAL.
-     */
-    private void feedRecords(TargetSearch search, Lsn reachedLsn) throws IOException {
-        try (var records = dump.records()) {
-            for (String line = records.readLine(); line != null; line = records.readLine()) {
-                WaldumpRecord.parse(line, search.lastRecordLsn())
-                        .filter(walRecord -> !walRecord.lsn().isAfter(reachedLsn))
-                        .ifPresent(search::processRecord);
-            }
-        }
     }
 
     private void keepEndsOfAncestors(long number) throws IOException {

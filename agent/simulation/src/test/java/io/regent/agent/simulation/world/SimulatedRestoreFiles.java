@@ -231,7 +231,7 @@ final class SimulatedRestoreFiles implements RestoreFiles {
                 new RestorePlan.PlannedWal(
                         atTarget.end() - backup.listed().start().position(), 0),
                 new RecoveryStop(RecoveryStop.Kind.AFTER, target),
-                new NearbyCommits(Optional.empty(), List.of(), List.of(), List.of()),
+                new NearbyCommits(Optional.empty(), List.of(), List.of(), List.of(), Map.of()),
                 Map.of(),
                 Map.of(),
                 Optional.empty());

@@ -114,6 +114,11 @@ public final class Adoption {
         return new AdoptionNotes(server, settings).pendingRestart(scope);
     }
 
+    /** Whether standbys cannot join or stream until the pending restart. */
+    public boolean needsRestartBeforeJoin() {
+        return new AdoptionNotes(server, settings).needsRestartBeforeJoin();
+    }
+
     /** Makes the changes. After a failure, call {@link #undo}. */
     public void apply(Authentication roles, String subnet) throws IOException {
         if (!ServerInventory.of(session).equals(server)) {

@@ -54,6 +54,12 @@ record AdoptionNotes(ServerInventory server, AdoptedSettings settings) {
                 notes,
                 "ALTER SYSTEM has set %s. That overrides regentctl edit-config until you reset it on each member.",
                 server.alterSystemParameters());
+        if (!settings.isReachable()) {
+            notes.add("Your pg_hba.conf rules stay, and may admit no client from the network. "
+                    + (settings.hbaHasSecret()
+                            ? "Add rules for your applications to that file."
+                            : "Add rules for your applications to postgresql.pg_hba with regentctl edit-config."));
+        }
         if (settings.hbaHasSecret()) {
             notes.add(
                     "pg_hba.conf holds a secret, so it is not stored in the DCS. Standbys get a copy of today's file; edit it on each member.");
@@ -144,6 +150,11 @@ record AdoptionNotes(ServerInventory server, AdoptedSettings settings) {
         return pending.entrySet().stream()
                 .map(entry -> entry.getKey() + ": " + entry.getValue())
                 .toList();
+    }
+
+    boolean needsRestartBeforeJoin() {
+        return !settings.isReachable()
+                || settings.parametersBelowMinimum().stream().anyMatch(name -> !name.startsWith("wal_keep_"));
     }
 
     private Map<String, String> changesAtRestart(String scope) {

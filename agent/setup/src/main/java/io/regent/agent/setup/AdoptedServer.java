@@ -158,7 +158,10 @@ record AdoptedServer(InitOptions options, NewHost host, FoundServer found, Adopt
         var lines = new ArrayList<String>();
         adoption.pendingRestart(cluster.scope()).forEach(line -> lines.add("  - " + line));
         if (!lines.isEmpty()) {
-            lines.addFirst("\nThese settings wait for a restart, at a time of your choice:");
+            lines.addFirst(
+                    adoption.needsRestartBeforeJoin()
+                            ? "\nRestart PostgreSQL before another host joins. These settings wait for that restart:"
+                            : "\nThese settings wait for a restart, at a time of your choice:");
             lines.add(
                     "One restart applies them all. It disconnects all clients, and %s stays the primary: %s rollout run %s"
                             .formatted(host.name(), host.layout().regentctl(), cluster.scope()));
@@ -167,10 +170,10 @@ record AdoptedServer(InitOptions options, NewHost host, FoundServer found, Adopt
     }
 
     /**
-     * Prints what is left to do. It first waits until the agent has published the pending restart, because until then
+     * Prints the restart that is left to do. It first waits until the agent has published the pending restart, because until then
      * the suggested restart command would find nothing to do.
      */
-    void report(ClusterProfile cluster, PrintStream out) {
+    void reportRestart(ClusterProfile cluster, PrintStream out) {
         List<String> restart = restartAdvice(cluster);
         if (!restart.isEmpty()) {
             try (var dcs = DcsClient.of(host.layout().file())) {
@@ -178,6 +181,10 @@ record AdoptedServer(InitOptions options, NewHost host, FoundServer found, Adopt
             }
         }
         restart.forEach(out::println);
+    }
+
+    /** Prints what the clients need before a failover. */
+    void reportClients(ClusterProfile cluster, PrintStream out) {
         out.printf("%n%s%n", adoptedPrimary().advice(cluster.scope()));
     }
 

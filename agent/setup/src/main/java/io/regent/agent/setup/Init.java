@@ -60,8 +60,10 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
                 _ -> new StartupWait(host, plan, out).untilReady());
         running.ifPresent(server -> server.planVerification(cluster, plan));
         if (plan.run()) {
-            report(host, cluster, "leader");
-            running.ifPresent(server -> server.report(cluster, out));
+            reportStatus(host, cluster, "leader");
+            running.ifPresent(server -> server.reportRestart(cluster, out));
+            reportJoinLines(host, cluster);
+            running.ifPresent(server -> server.reportClients(cluster, out));
         }
     }
 
@@ -180,6 +182,11 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
     }
 
     private void report(NewHost host, ClusterProfile cluster, String role) {
+        reportStatus(host, cluster, role);
+        reportJoinLines(host, cluster);
+    }
+
+    private void reportStatus(NewHost host, ClusterProfile cluster, String role) {
         HostLayout layout = host.layout();
         try (var dcs = DcsClient.of(layout.file())) {
             out.printf(
@@ -199,9 +206,15 @@ record Init(InitOptions options, Map<String, String> environment, Plan plan, Pri
                     host.api(),
                     cluster.users().get(ClusterProfile.RESTAPI),
                     layout.secrets().resolve(ClusterProfile.RESTAPI));
-            out.printf("  CA          %s%n%n", layout.pki().caBundle());
+            out.printf("  CA          %s%n", layout.pki().caBundle());
+        }
+    }
+
+    private void reportJoinLines(NewHost host, ClusterProfile cluster) {
+        HostLayout layout = host.layout();
+        try (var dcs = DcsClient.of(layout.file())) {
             out.printf(
-                    "Run one of these lines on each of the next two hosts. A token works once, within %d hours.%n%n",
+                    "%nRun one of these lines on each of the next two hosts. A token works once, within %d hours.%n%n",
                     Tokens.DEFAULT_TTL.toHours());
             var tokens = new Tokens(PkiKey.of(dcs.dcs(), layout.pki()));
             for (int i = 0; i < NEXT_HOSTS; i++) {

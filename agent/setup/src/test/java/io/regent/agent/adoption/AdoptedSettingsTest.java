@@ -65,6 +65,17 @@ class AdoptedSettingsTest {
         assertThat(notes().changedParameters("main")).doesNotContain("archive_mode", "archive_command");
     }
 
+    @ParameterizedTest
+    @CsvSource({"127.0.0.2, true", "*, false"})
+    void a_server_that_other_hosts_cannot_reach_needs_a_restart_before_a_join_and_rules_for_its_clients(
+            String addresses, boolean isLocal) {
+        running.put("listen_addresses", addresses);
+
+        assertThat(notes().needsRestartBeforeJoin()).isEqualTo(isLocal);
+        assertThat(notes().notes().stream().anyMatch(note -> note.contains("may admit no client from the network")))
+                .isEqualTo(isLocal);
+    }
+
     @Test
     void archive_mode_stays_off_if_alter_system_would_override_the_command() {
         configured.put("archive_command", "");

@@ -62,6 +62,10 @@ class RaftTest {
 
         assertThat(run("y", "remove", second).output()).contains("Success: " + second + " is no longer a voter");
         assertThat(run("", "status", "-f", "tsv").output()).contains(first).doesNotContain(second);
+
+        Outcome repeated = run("n", "remove", second);
+        assertThat(repeated.output()).doesNotContain("Are you sure");
+        assertThat(repeated.errors()).contains(second + " is not a voter");
     }
 
     @Test

@@ -135,6 +135,9 @@ final class MemberRemoval {
         terminal.printLine(
                 "Success: %s is removed, and no file of it was deleted. On its host, run: systemctl disable --now %s"
                         .formatted(member, effects.hasPostgres() ? "regent" : "regent-witness"));
+        if (effects.cluster().others().containsKey(ClusterKey.PKI)) {
+            terminal.printLine("To also remove Regent's files from that host, run there: regent leave --offline");
+        }
         terminal.printLine(tolerance);
     }
 

@@ -137,10 +137,19 @@ public final class RaftCommand implements Command {
         void remove(RaftAdmin raft, HostPort member) throws RaftFailure {
             RaftStatus status = raft.status();
             terminal.print(EmbeddedDcsText.of(status, Format.PRETTY));
-            confirm("Are you sure you want to remove the voter %s? %s"
-                    .formatted(member.text(), consequence(status.voters().size() - 1)));
+            boolean isVoter =
+                    status.voters().stream().anyMatch(voter -> voter.address().equals(member));
+            // Without raft.auto_voters, the removal of a non-voter is refused below, so there is nothing to confirm.
+            if (isVoter) {
+                confirm("Are you sure you want to remove the voter %s? %s"
+                        .formatted(member.text(), consequence(status.voters().size() - 1)));
+            } else if (status.isAutomatic()) {
+                confirm("Are you sure you want to remove %s? It has no vote now, and will not get one"
+                        .formatted(member.text()));
+            }
             raft.remove(member);
-            terminal.printLine("Success: %s is no longer a voter".formatted(member.text()));
+            terminal.printLine("Success: %s %s"
+                    .formatted(member.text(), isVoter ? "is no longer a voter" : "will not become a voter"));
         }
 
         private static String consequence(int remainingVoters) {

@@ -64,6 +64,9 @@ class MemberRemovalIT {
                 "the member key to expire",
                 WAIT_LIMIT,
                 () -> !first.ctl("list", "-f", "tsv").orFail().contains("third"));
+        assertThat(first.ctl("doctor").output())
+                .contains("third is missing from the DCS", "Wait for it")
+                .doesNotContain("raft remove");
 
         String token = SetupHost.tokens(
                         first.ctl("member", "replace", "third", "--force").orFail())

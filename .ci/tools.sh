@@ -202,7 +202,7 @@ PACKAGE_TOOLS=(dh:debhelper dpkg-buildpackage:dpkg-dev fakeroot:fakeroot rpmbuil
 SIGNING_TOOLS=(gpg:gpg gpg-agent:gpg-agent apt-ftparchive:apt-utils createrepo_c:createrepo-c)
 # What the packages are checked with.
 CHECK_TOOLS=(lintian:lintian rpmlint:rpmlint mmdebstrap:mmdebstrap ip:iproute2 cpio:cpio dnf:dnf systemd-nspawn:systemd-container etcd:etcd-server etcdctl:etcd-client psql:postgresql-client
-    python3-http.server:python3 gpgv:gpgv "${SIGNING_TOOLS[@]}")
+    python3-http.server:python3 gpgv:gpgv ansible-playbook:ansible-core ssh:openssh-client "${SIGNING_TOOLS[@]}")
 CLUSTER_TOOLS=(postgres:postgresql etcd:etcd-server etcdctl:etcd-client ps:procps)
 # What the console is looked at with.
 BROWSER_TOOLS=(chromium:chromium)

@@ -79,7 +79,7 @@ all_run() (
         && [ "$(timeout 60 cat <&3 | grep -oE '"state": ?"(running|streaming)"' | wc -l)" = 3 ]
 )
 
-# switch_on HOST LAYERS: boots a host whose files are those of the layers, and what it writes itself
+# switch_on HOST LAYERS [NSPAWN-OPTION]...: boots a host whose files are those of the layers, and what it writes itself
 switch_on() {
     local group=/sys/fs/cgroup/${lab##*/}-$1
     mkdir -p "disk-$1" "written-$1" "work-$1" "$group"
@@ -88,7 +88,7 @@ switch_on() {
         # each systemd takes the group for its own in which it is started
         echo "$BASHPID" >"$group/cgroup.procs"
         exec systemd-nspawn --quiet --boot --register=no --keep-unit --network-bridge=lan --link-journal=no --resolv-conf=off --timezone=off \
-            --console=pipe --machine="node-$1" --directory="disk-$1"
+            --console=pipe --machine="node-$1" --directory="disk-$1" "${@:3}"
     ) >"console-$1" 2>&1 </dev/null &
     supervisor[$1]=$!
     wait_for "host $1 to have started" has_started "$1"

@@ -34,6 +34,8 @@ function tree(cluster) {
 }
 
 const cell = (className, main, sub, label) => element('span', { role: 'cell', className, 'data-label': label }, main, sub ? element('small', {}, sub) : null);
+const role = member => member.former_leader ? 'Former leader' : ROLES[member.role];
+const roleDetail = member => isKnown(member) ? member.state : member.role && !member.former_leader && 'last known role';
 const known = value => value === 'unknown' ? undefined : value;
 const lag = value => known(value) === undefined ? undefined : value ? bytes(value) : '0';
 const address = ({ host, port }) => host ? `${host.includes(':') ? `[${host}]` : host}:${port}` : '';
@@ -45,7 +47,7 @@ function memberRow(member) {
   const row = element('div', { role: 'row', className: member.depth ? 'downstream' : '' },
     cell('name', button(member.name, () => showMember(member), 'link'), [member.site, address(member)].filter(Boolean).join(' · ')),
     cell('status', element('span', { className: `pill ${member.status.tone}` }, member.status.text)),
-    cell('role', ROLES[member.role], isKnown(member) ? member.state : member.role && 'last known role'),
+    cell('role', role(member), roleDetail(member)),
     cell('number lsn', known(member.lsn) ?? known(member.receive_lsn), member.timeline && `timeline ${member.timeline}`),
     cell('number', lag(member.receive_lag), undefined, 'receive lag'),
     cell('number', lag(member.replay_lag), member.replay_lag > 0 && member.seconds_behind && span(member.seconds_behind), 'replay lag'));
@@ -55,7 +57,7 @@ function memberRow(member) {
 
 function showMember(member) {
   const facts = [
-    ['Role', ROLES[member.role]],
+    ['Role', role(member)],
     ['State', member.state],
     ['Upstream', member.follows],
     ['Stuck', member.stuck],

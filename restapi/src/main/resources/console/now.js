@@ -23,8 +23,9 @@ export function showNow(cluster, now) {
   showProblems(cluster.troubles, now);
   showMembers(cluster);
   fill(byId('notes'), notes(cluster, now), note => note, note => element('li', {}, note));
+  showRollout(cluster, now);
   const works = cluster.members.filter(member => member.progress?.work);
-  byId('progress-section').hidden = !showRollout(cluster, now) && works.length === 0;
+  byId('progress-section').hidden = works.length === 0;
   fill(byId('progress'), works.map(({ name, progress }) => ({ name, progress })), work => work.name, workItem);
   byId('now').hidden = false;
 }

@@ -3,6 +3,9 @@ import { ask, send } from './orders.js';
 import { byId, clock, element, fill, openSheet, say, span } from './view.js';
 
 const STATES = { done: 'done', running: 'in progress', waiting: 'waiting', stopped: 'failed', left: 'interrupted' };
+/** After an abort, no step waits, and the result of the step that was running is not recorded. */
+const STATES_AT_END = { running: 'started', waiting: 'not started' };
+const TITLES = { running: 'in progress', done: 'finished', stopped: 'stopped by a failure', aborted: 'aborted' };
 /** How long a finished rolling restart stays on the page. */
 const SHOWN_FOR = 3600 * 1000;
 
@@ -70,28 +73,29 @@ function abort(rollout) {
   });
 }
 
-/** Renders the rolling restart, and returns whether there is one to show. */
 export function showRollout({ rollout }, now) {
   const shown = isOpen(rollout) || now - Date.parse(rollout?.ended) < SHOWN_FOR;
-  fill(byId('rollout'), shown ? [{ ...rollout, began: clock(rollout.began, now) }] : [], () => 'rollout', rolloutItem);
-  return shown;
+  byId('rollout-section').hidden = !shown;
+  if (!shown) return;
+  say(byId('rollout-title'), `Rolling restart ${TITLES[rollout.state] ?? rollout.state}`);
+  const times = { began: clock(rollout.began, now), ended: !isOpen(rollout) && clock(rollout.ended, now) };
+  fill(byId('rollout'), [{ ...rollout, ...times }], () => 'rollout', rolloutItem);
 }
 
-function rolloutItem({ what, state, by, began, steps, seconds_left: left, reason }) {
+function rolloutItem({ what, state, by, began, ended, steps, seconds_left: left, reason }) {
   const counted = steps.filter(step => step.state !== 'left');
   const done = counted.filter(step => step.state === 'done').length;
-  const title = `Rolling restart${state === 'running' ? '' : `, ${state}`}: ${what}`;
-  const parts = [`${done} of ${counted.length} steps`, left > 0 && `about ${span(left)} left`, `started by ${by} at ${began}`];
+  const parts = [`${done} of ${counted.length} steps`, left > 0 && `about ${span(left)} left`, `started by ${by} at ${began}`, ended && `ended at ${ended}`];
   return element('li', {},
-    element('strong', {}, title),
-    element('progress', { 'aria-label': title, max: counted.length || 1, value: done }),
+    element('strong', {}, what),
+    ended ? null : element('progress', { 'aria-labelledby': 'rollout-title', max: counted.length || 1, value: done }),
     element('span', { className: 'muted' }, parts.filter(Boolean).join(', ')),
-    element('ol', { className: 'steps' }, ...steps.map(stepItem)),
+    element('ol', { className: 'steps' }, ...steps.map(step => stepItem(step, ended))),
     state === 'aborted' && reason ? element('p', {}, reason) : null);
 }
 
-function stepItem({ what, state, seconds }) {
-  const words = `${STATES[state] ?? state}${state === 'done' ? ` after ${span(seconds)}` : ''}`;
-  return element('li', { className: state === 'running' ? 'current' : '' },
+function stepItem({ what, state, seconds }, ended) {
+  const words = `${(ended && STATES_AT_END[state]) || STATES[state] || state}${state === 'done' ? ` after ${span(seconds)}` : ''}`;
+  return element('li', { className: state === 'running' && !ended ? 'current' : '' },
     `${what} – `, element('span', { className: state === 'stopped' ? 'failed' : 'muted' }, words));
 }

@@ -51,8 +51,30 @@ class HistoryTest {
         assertThat(kinds()).containsExactly("switchover", "failover", "manual failover");
         assertThat(cli().onScreen(200).run("history", "demo").output())
                 .containsPattern(
-                        "TL 2, failover: pg-2 .* at 2026-03-01 12:20:00\\+00:00 because PostgreSQL.* crashed; pg-3 .* after 3.0 s")
+                        "TL 2, failover: pg-2 .* at 2026-03-01 12:20:00\\+00:00 because PostgreSQL.* crashed; pg-3 became the leader 1.0 s later")
                 .doesNotContain(PROMOTION);
+    }
+
+    @Test
+    void the_time_without_writes_includes_the_wait_for_a_synchronous_standby() {
+        leads("pg-1", "00:00", "LEAD");
+        decides(
+                "pg-1",
+                "10:00",
+                "STEP_DOWN",
+                "Demote",
+                Map.of("leader", "pg-1", "lease", "mine", "server", "primary", "request", SWITCHOVER));
+        leads("pg-2", "10:01", "PROMOTE");
+        timelineEnds("10:02", "pg-2", PROMOTION);
+        decides(
+                "pg-2",
+                "10:03",
+                "LEAD",
+                "Wait",
+                Map.of("leader", "pg-2", "lease", "mine", "server", "primary", "writes", "blocked (sync_standby)"));
+        leads("pg-2", "10:05", "LEAD");
+
+        assertThat(cli().run("history", "demo", "--causes").output()).contains("Writes stopped for at most 5.0 s");
     }
 
     @Test

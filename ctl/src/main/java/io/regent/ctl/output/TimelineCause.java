@@ -102,21 +102,27 @@ public record TimelineCause(String kind, String detail) {
         }
 
         /**
-         * Describes the leader change that has ended the timeline. The description also uses the new leader's first
-         * journal entry after that end, because the leader may publish the timeline history before its journal shows
-         * that the promotion has finished.
+         * Describes the leader change that has ended the timeline. The description also uses the new leader's journal
+         * after that end, up to the entry in which writes resume, because the leader may publish the timeline history
+         * before that.
          */
         private TimelineCause leaderChange(LeaderChangeSummary change) {
-            Instant end = reports.stream()
+            List<LeaderReport> afterwards = reports.stream()
                     .filter(report ->
                             report.member().equals(leader) && report.first().isAfter(ended.toInstant()))
-                    .map(LeaderReport::first)
-                    .findFirst()
-                    .orElse(ended.toInstant());
-            LeaderChangeSummary complete = LeaderChangeSummary.of(reports.stream()
-                            .filter(report -> !report.first().isAfter(end))
-                            .toList())
+                    .toList();
+            LeaderChangeSummary complete = Stream.concat(
+                            afterwards.stream()
+                                    .filter(LeaderReport::acceptsWrites)
+                                    .limit(1),
+                            afterwards.stream().limit(1))
+                    .flatMap(last ->
+                            LeaderChangeSummary.of(reports.stream()
+                                            .filter(report -> !report.first().isAfter(last.first()))
+                                            .toList())
+                                    .stream())
                     .filter(later -> later.at().equals(change.at()))
+                    .findFirst()
                     .orElse(change);
             return new TimelineCause(
                     kind(change),

@@ -25,13 +25,13 @@ final class Explanations {
     private Explanations() {}
 
     static void assertSwitchover(ProcessCluster processCluster, Node from, Node to) {
-        assertHeadline(processCluster, "%s .*switchover.* %s .*".formatted(from, to));
+        assertHeadline(processCluster, "%s .*switchover.* %s .*Writes stopped for at most .*".formatted(from, to));
     }
 
     /** The three leaders in their order; the second one is down. */
     static void assertFailoverAfterSwitchover(ProcessCluster processCluster, Node first, Node second, Node third) {
         assertDecisions(processCluster, first, second, third);
-        assertHeadline(processCluster, "%s .*lease.* %s .*".formatted(second, third));
+        assertHeadline(processCluster, "%s .*lease.* %s .*Writes stopped for at most .*".formatted(second, third));
         WaitFor.until(
                 "the history to name " + third,
                 WAIT_LIMIT,
@@ -69,7 +69,7 @@ final class Explanations {
         WaitFor.until("the story of the failover to be told", WAIT_LIMIT, () -> {
             var told = InProcessRegentctl.run(processCluster, "explain", first.name(), third.name(), "--since", "1h");
             return told.code() == 0
-                    && told.output().contains("manual failover: demoting myself")
+                    && told.output().contains("switchover: demoting myself")
                     && told.output().contains(second.name() + " unknown: unreachable")
                     && told.output()
                             .lines()

@@ -226,12 +226,14 @@ public final class ConsoleDocument {
         observedCluster.reports().volumes(name).ifPresent(volumes -> row.put("volumes", volumes));
         if (!dcsReachable) {
             LAG_FIELDS.forEach(row::remove);
-            if (member.role()
-                    .map(MemberRole::isLeader)
-                    .orElse(observedCluster.lastRead().isLedBy(name))) {
+            if (isShownAsLeader(member)) {
                 row.put("role", ClusterModes.of(cluster).standbyCluster() ? "standby_leader" : "leader");
                 row.remove("follows");
             }
+        }
+        if (isFormerLeader(member)) {
+            row.put("former_leader", true);
+            row.remove("follows");
         }
         if (observedCluster.isUnreachable(name)) {
             row.put("state", "unreachable");
@@ -240,6 +242,28 @@ public final class ConsoleDocument {
             LSN_FIELDS.forEach(row::remove);
         }
         return row;
+    }
+
+    /** Without the DCS, the member's own report counts, or else the last DCS read. */
+    private boolean isShownAsLeader(Member member) {
+        return dcsReachable
+                ? cluster.isLedBy(member.name())
+                : member.role()
+                        .map(MemberRole::isLeader)
+                        .orElse(observedCluster.lastRead().isLedBy(member.name()));
+    }
+
+    /**
+     * Whether the member has lost the leader lease, and has not become a standby since. {@code GET /cluster} calls every member without the lease a
+     * replica, also a primary that has died.
+     */
+    private boolean isFormerLeader(Member member) {
+        return !isShownAsLeader(member)
+                && member.role()
+                        .or(() ->
+                                observedCluster.lastRead().member(member.name()).flatMap(Member::role))
+                        .filter(role -> role.isLeader() || role == MemberRole.DEMOTED)
+                        .isPresent();
     }
 
     private Map<String, @Nullable Object> member(Member member) {

@@ -5,14 +5,13 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * One sentence about the last leader change. It is split around the time, so that the reader's client can format the time in its own zone.
+ * A summary of the last leader change, with the time without writes. It is split around the time, so that the reader's client can format the time in its own zone.
  *
  * @param before the words before the time
  * @param after the words after the time
@@ -25,9 +24,6 @@ public record LeaderChangeSummary(String before, Instant at, String after, boole
 
     private static final String WITHOUT_DCS =
             " The reachable members have no DCS connection, so another member may have been promoted since.";
-
-    private static final int MAX_SECONDS_WITH_DECIMAL = 10;
-    private static final int MAX_SECONDS_BEFORE_MINUTES = 120;
 
     /** Builds the sentence from the members' reports, in any order; empty if no report shows whether there is a leader. */
     public static Optional<LeaderChangeSummary> of(List<LeaderReport> reports) {
@@ -46,13 +42,6 @@ public record LeaderChangeSummary(String before, Instant at, String after, boole
     /** The fields of the headline in JSON. */
     public Map<String, Object> fields() {
         return new TreeMap<>(Map.of("before", before, "at", at.toString(), "after", after));
-    }
-
-    static String formatDuration(Duration span) {
-        if (span.toSeconds() < MAX_SECONDS_WITH_DECIMAL) {
-            return String.format(Locale.ROOT, "%.1f s", Math.max(0, span.toMillis()) / 1000.0);
-        }
-        return span.toSeconds() < MAX_SECONDS_BEFORE_MINUTES ? span.toSeconds() + " s" : span.toMinutes() + " min";
     }
 
     /**
@@ -159,26 +148,35 @@ public record LeaderChangeSummary(String before, Instant at, String after, boole
                     true);
         }
 
-        /** Describes the promotion. Its duration runs until the new leader accepted writes, if the reports show that, or else until it acquired the lease. */
+        /** Describes the promotion, and the time without writes as far as the reports show it. */
         private String describePromotion(LeaderLoss lost, LeaderTenure currentTenure) {
+            String leader = currentTenure.leader();
             List<LeaderReport> leaderReports = reports.stream()
-                    .filter(report -> report.member().equals(currentTenure.leader())
+                    .filter(report -> report.member().equals(leader)
                             && report.holdsLease()
                             && !report.first().isBefore(currentTenure.since()))
                     .toList();
-            Optional<Instant> ready = leaderReports.stream()
-                    .filter(LeaderReport::acceptsWrites)
-                    .map(LeaderReport::first)
-                    .findFirst();
-            if (ready.isEmpty() && leaderReports.stream().anyMatch(LeaderReport::promotes)) {
-                return currentTenure.leader() + " is being promoted";
+            String became = leader.equals(lost.member()) ? "it became the leader again" : leader + " became the leader";
+            String later = "%s %s later"
+                    .formatted(became, DurationText.of(Duration.between(lost.at(), currentTenure.since())));
+            if (isStandbyClusterAt(currentTenure.since())) {
+                return later;
             }
-            return "%s after %s"
-                    .formatted(
-                            currentTenure.leader().equals(lost.member())
-                                    ? "it became the leader again"
-                                    : currentTenure.leader() + " became the leader",
-                            formatDuration(Duration.between(lost.at(), ready.orElse(currentTenure.since()))));
+            Optional<LeaderReport> resumed =
+                    leaderReports.stream().filter(LeaderReport::acceptsWrites).findFirst();
+            if (resumed.isEmpty() && leaderReports.stream().anyMatch(LeaderReport::isPrimary)) {
+                return became + ", but writes have not resumed";
+            }
+            if (resumed.isEmpty() && leaderReports.stream().anyMatch(LeaderReport::promotes)) {
+                return leader + " is being promoted";
+            }
+            return resumed.flatMap(report -> WriteOutage.of(lost, currentTenure.since(), report, reports))
+                    .map(outage -> became + ". " + outage.sentence())
+                    .orElse(later + ". The time without writes is unknown, and can be longer");
+        }
+
+        private boolean isStandbyClusterAt(Instant time) {
+            return reports.stream().anyMatch(report -> report.first().equals(time) && report.isInStandbyCluster());
         }
     }
 }

@@ -11,8 +11,9 @@ import java.util.Optional;
  *
  * @param how the words between the member's name and the time
  * @param why the words after the time
+ * @param isPlanned whether the leader accepted writes until a switchover or a stop of its agent began at that time
  */
-public record LeaderLoss(String member, String how, Instant at, String why) {
+public record LeaderLoss(String member, String how, Instant at, String why, boolean isPlanned) {
 
     private static final String LOST = "lost the leader lease";
     private static final String RELEASED = "released the leader lease";
@@ -36,6 +37,10 @@ public record LeaderLoss(String member, String how, Instant at, String why) {
             Map.entry("RELEASE_WITHOUT_DATA", "its data directory could not be used"),
             Map.entry("STARTING_TIMEOUT", "PostgreSQL took too long to start"));
 
+    private LeaderLoss(String member, String how, Instant at, String why) {
+        this(member, how, at, why, /* isPlanned= */ false);
+    }
+
     /**
      * The loss according to the leader's own report.
      *
@@ -43,7 +48,12 @@ public record LeaderLoss(String member, String how, Instant at, String why) {
      */
     static LeaderLoss fromOwnReport(LeaderReport ownReport, List<LeaderReport> all) {
         if (ownReport.facts().containsKey("stopping")) {
-            return new LeaderLoss(ownReport.member(), RELEASED, ownReport.first(), "because its agent was stopped");
+            return new LeaderLoss(
+                    ownReport.member(),
+                    RELEASED,
+                    ownReport.first(),
+                    "because its agent was stopped",
+                    ownReport.acceptsWrites());
         }
         if (ownReport.isDcsUnreachable()) {
             return new LeaderLoss(
@@ -53,8 +63,13 @@ public record LeaderLoss(String member, String how, Instant at, String why) {
                     "because the DCS had been unreachable" + outageDuration(ownReport, all));
         }
         if (ownReport.ruleName().startsWith("STEP_DOWN")) {
-            return onRequest(
-                    ownReport.member(), ownReport.first(), ownReport.request().orElse("switchover"));
+            String request = ownReport.request().orElse("switchover");
+            return new LeaderLoss(
+                    ownReport.member(),
+                    DEMOTED,
+                    ownReport.first(),
+                    becauseOf(request),
+                    request.startsWith("switchover") && ownReport.acceptsWrites());
         }
         String why = Optional.ofNullable(REASONS.get(ownReport.ruleName()))
                 .map("because "::concat)
@@ -67,7 +82,7 @@ public record LeaderLoss(String member, String how, Instant at, String why) {
     /** The loss according to another member's report, used when the leader has reported none. */
     static LeaderLoss fromOtherReport(LeaderReport other, String leader) {
         return other.request()
-                .map(request -> onRequest(leader, other.first(), request))
+                .map(request -> new LeaderLoss(leader, DEMOTED, other.first(), becauseOf(request)))
                 .or(() -> forRestore(other, leader))
                 .orElseGet(() -> new LeaderLoss(
                         leader,
@@ -82,8 +97,8 @@ public record LeaderLoss(String member, String how, Instant at, String why) {
                 .map(id -> new LeaderLoss(leader, RELEASED, report.first(), "for the restore " + id));
     }
 
-    private static LeaderLoss onRequest(String leader, Instant at, String request) {
-        return new LeaderLoss(leader, DEMOTED, at, "because of a " + request);
+    private static String becauseOf(String request) {
+        return "because of a " + request;
     }
 
     /** For how long the DCS had been unreachable: the time since the member's last HA cycle that reached it. */
@@ -93,8 +108,7 @@ public record LeaderLoss(String member, String how, Instant at, String why) {
                 .map(LeaderReport::last)
                 .filter(ownReport.first()::isAfter)
                 .findFirst()
-                .map(lastContact ->
-                        " for " + LeaderChangeSummary.formatDuration(Duration.between(lastContact, ownReport.first())))
+                .map(lastContact -> " for " + DurationText.of(Duration.between(lastContact, ownReport.first())))
                 .orElse("");
     }
 }

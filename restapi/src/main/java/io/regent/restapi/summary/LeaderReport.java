@@ -1,6 +1,7 @@
 package io.regent.restapi.summary;
 
 import java.time.Instant;
+import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.TreeMap;
  * @param ruleName the name of the decision rule that applied in that HA cycle
  * @param decision the human-readable text that describes the decision
  * @param facts the facts of the entry that concern the leader
+ * @param lastCommit when the last transaction that this standby has replayed was committed, by the primary's clock
  */
 public record LeaderReport(
         String member,
@@ -25,7 +27,8 @@ public record LeaderReport(
         String ruleName,
         String action,
         String decision,
-        Map<String, String> facts) {
+        Map<String, String> facts,
+        Optional<Instant> lastCommit) {
 
     /** The rules by which a member becomes the leader, or stays the leader in normal operation. */
     public static final Set<String> LEADING =
@@ -33,8 +36,10 @@ public record LeaderReport(
 
     static final String NOBODY = "nobody";
 
-    private static final List<String> FACTS =
-            List.of("dcs", "leader", "lease", "server", "request", "stopping", "paused", "restore");
+    private static final String LAST_COMMIT = "last replayed commit";
+
+    private static final List<String> FACTS = List.of(
+            "dcs", "leader", "lease", "server", "request", "stopping", "paused", "restore", "writes", "replicates");
 
     public LeaderReport {
         facts = Map.copyOf(facts);
@@ -47,8 +52,23 @@ public record LeaderReport(
         DecisionEntry.Step step = entry.outcome();
         return facts.containsKey("leader")
                 ? Optional.of(new LeaderReport(
-                        member, entry.first(), entry.last(), step.row(), step.action(), step.decision(), facts))
+                        member,
+                        entry.first(),
+                        entry.last(),
+                        step.row(),
+                        step.action(),
+                        step.decision(),
+                        facts,
+                        lastCommit(entry)))
                 : Optional.empty();
+    }
+
+    private static Optional<Instant> lastCommit(DecisionEntry entry) {
+        try {
+            return Optional.ofNullable(entry.figures().get(LAST_COMMIT)).map(Instant::parse);
+        } catch (DateTimeParseException e) {
+            return Optional.empty();
+        }
     }
 
     /** Merges consecutive reports of one member that say the same about the leader. */
@@ -56,7 +76,7 @@ public record LeaderReport(
         var kept = new ArrayList<LeaderReport>();
         for (LeaderReport report : reports) {
             boolean repeats = !kept.isEmpty() && kept.getLast().leaderFacts().equals(report.leaderFacts());
-            kept.add(repeats ? kept.removeLast().until(report.last) : report);
+            kept.add(repeats ? kept.removeLast().followedBy(report) : report);
         }
         return kept;
     }
@@ -69,12 +89,14 @@ public record LeaderReport(
                 demotes(),
                 leads(),
                 promotes(),
+                isPrimary(),
                 acceptsWrites(),
                 request());
     }
 
-    private LeaderReport until(Instant end) {
-        return new LeaderReport(member, first, end, ruleName, action, decision, facts);
+    private LeaderReport followedBy(LeaderReport repeat) {
+        return new LeaderReport(
+                member, first, repeat.last, ruleName, action, decision, facts, repeat.lastCommit.or(() -> lastCommit));
     }
 
     /** The part of a {@link DecisionEntry} that {@link #of} needs. */
@@ -86,6 +108,7 @@ public record LeaderReport(
         fields.put("action", action);
         fields.put("decision", decision);
         fields.put("facts", new TreeMap<>(facts));
+        lastCommit.ifPresent(time -> fields.put("figures", Map.of(LAST_COMMIT, time.toString())));
         return fields;
     }
 
@@ -103,8 +126,17 @@ public record LeaderReport(
         return facts.containsKey("dcs");
     }
 
-    boolean acceptsWrites() {
+    boolean isPrimary() {
         return fact("server").startsWith("primary");
+    }
+
+    /** Whether clients can commit on the member. After a promotion, they may first have to wait for a synchronous standby to connect. */
+    public boolean acceptsWrites() {
+        return isPrimary() && !facts.containsKey("writes");
+    }
+
+    boolean isInStandbyCluster() {
+        return facts.containsKey("replicates");
     }
 
     boolean demotes() {

@@ -237,15 +237,16 @@ class ConsoleBrowserIT {
                 "pg-2",
                 List.of(
                         lead(3600, "LEAD", Map.of("leader", "pg-2", "lease", "mine, confirmed")),
-                        lead(3, "STEP_DOWN", Map.of("leader", "pg-2", "request", request))),
-                new Event(3, "demotion", List.of("manual failover: demoting myself", request)));
+                        lead(3, "STEP_DOWN", Map.of("leader", "pg-2", "server", "primary", "request", request))),
+                new Event(3, "demotion", List.of("switchover: demoting myself", request)));
         tell(
                 "pg-3",
                 List.of(lead(2, "LEAD", Map.of("leader", "pg-3", "lease", "mine, confirmed", "server", "primary"))),
                 new Event(2, "promotion to leader", List.of("promoted self to leader")));
         nanos.addAndGet(EVENTS_KEPT.toNanos());
         node = shown(new MemberName("pg-3"), primary("pg-3"), standby("pg-1", 0), standby("pg-2", 0));
-        browser.awaitText("because of a switchover from pg-2 to pg-3; pg-3 became the leader after 1.0 s.");
+        browser.awaitText(
+                "because of a switchover from pg-2 to pg-3; pg-3 became the leader. Writes stopped for at most 1.0 s");
 
         assertThat(browser.text()).contains("pg-3 is the primary", "No problems detected.", "pg-2: demotion");
         pictures("handed");
@@ -270,7 +271,7 @@ class ConsoleBrowserIT {
 
         node = rollingOut("running");
         browser.awaitText("1 of 3 steps, about 24 s left, started by alice@db1");
-        assertThat(browser.text()).contains("Restart pg-3, a standby – in progress");
+        assertThat(browser.text()).contains("Rolling restart in progress", "Restart pg-3, a standby – in progress");
         pictures("rollout");
 
         node = rollingOut("stopped");
@@ -279,6 +280,15 @@ class ConsoleBrowserIT {
         browser.press("Abort");
         browser.awaitText("The rolling restart is aborted");
         assertThat(agent.calls).containsSubsequence("start [restart pg-2]", "abort []");
+
+        for (var end : Map.of("done", "finished", "aborted", "aborted").entrySet()) {
+            node = rollingOut(end.getKey());
+            browser.awaitText("Rolling restart " + end.getValue());
+            assertThat(browser.text())
+                    .contains("ended at")
+                    .doesNotContainIgnoringCase("in progress")
+                    .doesNotContain("– waiting");
+        }
     }
 
     @Test
@@ -398,6 +408,10 @@ class ConsoleBrowserIT {
         assertThat(texts("#status-word")).isEqualTo("Critical");
         assertThat(browser.text()).doesNotContain("Switchover", "Accepted", "running", "2/2 streaming");
         pictures("dead-primary");
+
+        node = shown(ME, primary("pg-1"), primary("pg-2"), standby("pg-3", 0));
+        browser.awaitText("pg-1 is the primary");
+        assertThat(texts("#members .role")).isEqualTo("Leaderrunning|Replicastreaming|Former leader");
     }
 
     @Test
@@ -694,12 +708,15 @@ class ConsoleBrowserIT {
     /** The first of three steps is done, and the second is as the whole is. */
     private static TestNode rollingOut(String state) {
         String record = """
-                {"rollouts": [{"by": "alice@db1", "began": "%1$s", "what": "max_connections: 100->200", "state": "%2$s",
+                {"rollouts": [{"by": "alice@db1", "began": "%1$s", %3$s "what": "max_connections: 100->200", "state": "%2$s",
                   "reason": "pg-3 did not restart", "steps": [
                   {"name": "a", "what": "Restart pg-2, a standby", "state": "done", "seconds": 12.2},
                   {"name": "b", "what": "Restart pg-3, a standby", "state": "%2$s"},
                   {"name": "c", "what": "Switch over from pg-1 to pg-2; pg-1 restarts as a standby", "state": "waiting"}]}]}
-                """.formatted(Instant.now().minusSeconds(15), state);
+                """.formatted(
+                Instant.now().minusSeconds(15),
+                state,
+                List.of("done", "aborted").contains(state) ? "\"ended\": \"%s\",".formatted(Instant.now()) : "");
         return shown(
                 Optional.of(ME),
                 Map.of(ClusterKey.ROLLOUT, new Versioned<>(record, 1)),

@@ -119,6 +119,26 @@ class ConsoleDocumentTest {
     }
 
     @Test
+    void a_primary_that_has_lost_the_lease_is_a_former_leader_until_it_is_a_standby() {
+        reports = new MemberReports(Map.of(), Map.of(OTHER, "timed out"));
+        var node = TestNode.leader()
+                .withCluster(cluster(
+                        ME,
+                        member("pg-1", PRIMARY),
+                        member("pg-2", PRIMARY),
+                        member("pg-3", Map.of("role", "demoted", "state", "stopped")),
+                        member("pg-4", LEVEL)));
+
+        for (TestNode observer : List.of(node, node.withoutView())) {
+            assertThat(members(of(observer)))
+                    .filteredOn(member -> member.containsKey("former_leader"))
+                    .noneMatch(member -> member.containsKey("follows"))
+                    .extracting(member -> String.valueOf(member.get("name")))
+                    .containsExactly("pg-2", "pg-3");
+        }
+    }
+
+    @Test
     void the_worst_comes_first_in_the_words_of_the_members() {
         var troubles = troubles(TestNode.leader()
                 .withCluster(cluster(

@@ -49,14 +49,14 @@ class EventsDocumentTest {
                 entry(
                         9,
                         "Demote",
-                        "manual failover: demoting myself",
+                        "switchover: demoting myself",
                         Map.of("leader", "pg-1", "request", "switchover from pg-1 to pg-2"),
                         List.of()));
 
         assertThat(events.getFirst()).containsEntry("what", "cannot reach the DCS");
         assertThat(events.getLast())
                 .containsEntry(
-                        "why", List.of("manual failover: demoting myself", "requested: switchover from pg-1 to pg-2"));
+                        "why", List.of("switchover: demoting myself", "requested: switchover from pg-1 to pg-2"));
     }
 
     @Test

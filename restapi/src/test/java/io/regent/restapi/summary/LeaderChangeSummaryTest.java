@@ -12,6 +12,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each story begins with pg-2 leading and pg-1 following for a hundred seconds. */
 class LeaderChangeSummaryTest {
@@ -19,6 +21,10 @@ class LeaderChangeSummaryTest {
     private static final String MINE = "lease=mine, confirmed";
     private static final String PRIMARY = "server=primary on timeline 1";
     private static final String SILENT = "dcs=silent: deadline exceeded";
+
+    private static final String BLOCKED = "writes=blocked (sync_standby)";
+    private static final String UNKNOWN = " later. The time without writes is unknown, and can be longer.";
+    private static final String FROM_COMMIT = ", counted from the last replicated commit, so idle time is included.";
 
     private final List<LeaderReport> reports = new ArrayList<>();
 
@@ -41,14 +47,15 @@ class LeaderChangeSummaryTest {
                 .isEqualTo(
                         "pg-2 lost the leader lease at 110 because the DCS had been unreachable for 10 s; no member has been promoted.");
 
-        tell("pg-1", 110.9, "PROMOTE", "Promote", "leader=nobody", MINE);
+        tell("pg-1", 110.9, "PROMOTE", "Promote", "leader=nobody", MINE, "commit=100");
         assertThat(headline()).endsWith("for 10 s; pg-1 is being promoted.");
 
         tell("pg-1", 111.2, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
         tell("pg-2", 130, "DCS_SILENT_STANDBY", "Wait", "leader=pg-2", SILENT);
         assertThat(headline())
                 .isEqualTo(
-                        "pg-2 lost the leader lease at 110 because the DCS had been unreachable for 10 s; pg-1 became the leader after 1.2 s.");
+                        "pg-2 lost the leader lease at 110 because the DCS had been unreachable for 10 s; pg-1 became the leader."
+                                + " Writes stopped for at most 12 s" + FROM_COMMIT);
     }
 
     @Test
@@ -83,29 +90,30 @@ class LeaderChangeSummaryTest {
     @Test
     void a_leader_that_leads_again_when_the_store_is_back() {
         tell("pg-2", 110, "DCS_SILENT_DEMOTE", "Demote", "leader=pg-2", SILENT, PRIMARY);
-        tell("pg-1", 399, "STANDBY", "Wait", "leader=pg-2");
+        tell("pg-1", 399, "STANDBY", "Wait", "leader=pg-2", SILENT, "commit=109");
         tell("pg-2", 410, "PROMOTE", "Promote", "leader=pg-2", MINE);
         tell("pg-2", 411, "LEAD", "Wait", "leader=pg-2", MINE, PRIMARY);
 
-        assertThat(headline()).endsWith("for 10 s; it became the leader again after 5 min.");
+        assertThat(headline())
+                .endsWith("for 10 s; it became the leader again. Writes stopped for at most 6 min" + FROM_COMMIT);
     }
 
     @Test
     void a_lease_that_was_acquired_again_counts_without_reports_of_its_holder() {
         tell("pg-1", 110, "NO_LEADER_PAUSED", "Wait", "leader=nobody");
         tell("pg-1", 140, "STANDBY", "Wait", "leader=pg-2");
-        assertThat(headline()).endsWith("; it became the leader again after 30 s.");
+        assertThat(headline()).endsWith("; it became the leader again 30 s" + UNKNOWN);
 
         tell("pg-1", 170, "PROMOTE", "Promote", "leader=nobody", MINE);
         tell("pg-1", 171, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
         assertThat(headline())
                 .startsWith("pg-2 lost the leader lease at 170 ")
-                .endsWith("; pg-1 became the leader after 1.0 s.");
+                .endsWith("; pg-1 became the leader 0.0 s" + UNKNOWN);
     }
 
     @Test
     void a_leader_that_is_killed_tells_nothing_and_who_loses_the_race_or_wakes_up_late_changes_nothing() {
-        tell("pg-1", 120, "PROMOTE", "Promote", "leader=nobody", MINE);
+        tell("pg-1", 120, "PROMOTE", "Promote", "leader=nobody", MINE, "commit=114");
         tell("pg-3", 120.1, "RACE", "Wait", "leader=nobody");
         tell("pg-1", 120.4, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
         tell("pg-2", 200, "PRIMARY_BESIDE_LEADER", "Demote", "leader=pg-1", PRIMARY);
@@ -113,23 +121,69 @@ class LeaderChangeSummaryTest {
         assertThat(headline())
                 .startsWith(
                         "pg-2 lost the leader lease at 120 because the lease expired (the member may have been down")
-                .endsWith("; pg-1 became the leader after 0.4 s.");
+                .endsWith("; pg-1 became the leader. Writes stopped for at most 6.4 s" + FROM_COMMIT);
+    }
+
+    @Test
+    void the_outage_lasts_from_the_last_commit_until_a_synchronous_standby_has_connected() {
+        tell("pg-1", 120, "PROMOTE", "Promote", "leader=nobody", MINE, "commit=113");
+        tell("pg-1", 120.1, "PROMOTE", "Wait", "leader=pg-1", MINE, "commit=113.49");
+        tell("pg-3", 120.2, "RACE", "Wait", "leader=nobody", "commit=119");
+        tell("pg-1", 120.5, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY, BLOCKED);
+        assertThat(headline()).endsWith("; pg-1 became the leader, but writes have not resumed.");
+
+        tell("pg-1", 121.5, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
+        tell("pg-3", 130, "STANDBY", "Wait", "leader=pg-1", "commit=129");
+        assertThat(headline()).endsWith("; pg-1 became the leader. Writes stopped for at most 8.1 s" + FROM_COMMIT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SERVER_HUNG, paused=no",
+        "STEP_DOWN, request=failover from the current leader to pg-1",
+        "STEP_DOWN, writes=blocked (disk_full)"
+    })
+    void the_outage_of_a_faulty_leader_does_not_begin_with_its_demotion(String rule, String fact) {
+        tell("pg-2", 130, rule, "Demote", "leader=pg-2", MINE, PRIMARY, fact);
+        tell("pg-1", 131, "PROMOTE", "Promote", "leader=nobody", MINE, "commit=100");
+        tell("pg-1", 132, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
+
+        assertThat(headline()).endsWith("Writes stopped for at most 32 s" + FROM_COMMIT);
+    }
+
+    @Test
+    void a_commit_time_from_a_clock_that_is_ahead_gives_no_figure() {
+        tell("pg-1", 120, "PROMOTE", "Promote", "leader=nobody", MINE, "commit=120.5");
+        tell("pg-1", 121, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
+
+        assertThat(headline()).endsWith(UNKNOWN);
+    }
+
+    @Test
+    void a_standby_cluster_has_no_time_without_writes() {
+        tell("pg-1", 119, "RACE", "Wait", "leader=nobody", "replicates=east:5432");
+        tell("pg-1", 120, "STANDBY_LEADER", "Wait", "leader=pg-1", MINE, "replicates=east:5432", "commit=110");
+        tell("pg-1", 900, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
+
+        assertThat(headline()).endsWith("; pg-1 became the leader 1.0 s later.");
     }
 
     @Test
     void the_last_of_several_changes_is_told() {
-        tell("pg-2", 101, "STEP_DOWN", "Demote", "leader=pg-2", MINE, "request=switchover from pg-2 to pg-1");
+        tell("pg-2", 101, "STEP_DOWN", "Demote", "leader=pg-2", MINE, PRIMARY, "request=switchover from pg-2 to pg-1");
         tell("pg-2", 101.5, "HAND_OVER", "ReleaseLease", "leader=pg-2", MINE);
         tell("pg-1", 102, "LEAD", "Wait", "leader=pg-1", MINE, PRIMARY);
         assertThat(headline())
-                .isEqualTo("pg-2 was demoted at 101 because of a switchover from pg-2 to pg-1;"
-                        + " pg-1 became the leader after 1.0 s.");
+                .isEqualTo(
+                        "pg-2 was demoted at 101 because of a switchover from pg-2 to pg-1;"
+                                + " pg-1 became the leader. Writes stopped for at most 1.0 s, counted from the start of the demotion.");
 
         tell("pg-1", 103, "DISK_STALLED", "Demote", "leader=pg-1", MINE);
         tell("pg-2", 104, "LEAD", "Wait", "leader=pg-2", MINE, PRIMARY);
         assertThat(headline())
                 .isEqualTo(
-                        "pg-1 released the leader lease at 103 because writes to its disk stalled; pg-2 became the leader after 1.0 s.");
+                        "pg-1 released the leader lease at 103 because writes to its disk stalled; pg-2 became the leader 1.0 s"
+                                + UNKNOWN);
     }
 
     @Test
@@ -177,7 +231,9 @@ class LeaderChangeSummaryTest {
         for (String fact : facts) {
             named.put(fact.substring(0, fact.indexOf('=')), fact.substring(fact.indexOf('=') + 1));
         }
-        return new LeaderReport(member, at(first), at(last), row, action, "sentence of " + row, named);
+        Optional<Instant> lastCommit =
+                Optional.ofNullable(named.remove("commit")).map(second -> at(Double.parseDouble(second)));
+        return new LeaderReport(member, at(first), at(last), row, action, "sentence of " + row, named, lastCommit);
     }
 
     private static Instant at(double second) {

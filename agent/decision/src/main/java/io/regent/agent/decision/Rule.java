@@ -88,7 +88,7 @@ public enum Rule {
     BUSY_WITHOUT_LOCK("D-023", "demoting self because I lost the leader lease during {task}"),
     TRY_AGAIN_LATER("LES-013", "waiting before the next attempt"),
     HAND_OVER("D-073", "released the leader lease"),
-    STEPPING_DOWN("D-073", "manual failover: demoting myself, waiting for a candidate to receive all WAL"),
+    STEPPING_DOWN("D-073", "{request}: demoting myself, waiting for a candidate to receive all WAL"),
     DEMOTE_FASTER("D-023", "demoting self immediately: the leader lease ends before the clean shutdown has finished"),
     ASK_WHO_HAS_THE_END("D-073", "checking which members have received all WAL"),
     WITHDRAW_SUCCESSOR("D-073", "removing my final LSN from the failover key before starting as the primary again"),
@@ -375,7 +375,7 @@ public enum Rule {
     REQUEST_MISDIRECTED(
             "D-127", "cleaning up the failover key, it names another leader, or its candidate is already the leader"),
     REQUEST_NEEDS_CANDIDATE("D-124", "PAUSE: cleaning up the failover key, it names no candidate"),
-    REQUEST_ASK("D-125", "asking whether the failover is possible"),
+    REQUEST_ASK("D-125", "asking whether the {request} is possible"),
     REQUEST_IMPOSSIBLE("D-126", "cleaning up the failover key, no candidate can be promoted"),
     REQUEST_REFUSED(
             "D-126",
@@ -388,8 +388,8 @@ public enum Rule {
     REQUEST_UNREPLAYED("HA-073", "cleaning up the failover key, no candidate has replayed its WAL in time"),
     AWAIT_REWIND("HA-073", "switchover: waiting for a member's pg_rewind before the primary is stopped"),
     REQUEST_DURING_REWIND("HA-073", "cleaning up the failover key, stopping the primary would interrupt a pg_rewind"),
-    STEP_DOWN("D-125", "manual failover: demoting myself"),
-    STEP_DOWN_STANDBY_LEADER("D-125", "manual failover: released the leader lease of the standby cluster"),
+    STEP_DOWN("D-125", "{request}: demoting myself"),
+    STEP_DOWN_STANDBY_LEADER("D-125", "{request}: released the leader lease of the standby cluster"),
     COMPARE("D-104", "comparing my timeline history with the leader's"),
     FOLLOW("D-107", "following a new leader ({leader})"),
     FOLLOW_REMOTE("D-101", "following the remote primary until a standby leader is ready"),

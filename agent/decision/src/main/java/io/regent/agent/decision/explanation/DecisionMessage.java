@@ -55,11 +55,19 @@ public final class DecisionMessage {
                 .replace(
                         "{leader}",
                         view.cluster().leader().map(MemberName::value).orElse("nobody"))
+                .replace("{request}", request(view))
                 .replace("{watchdog}", watchdog(view.watchdog()))
                 .replace("{refusals}", refusals(view.answers().votes()))
                 .replace("{no session}", connectionFailure(view))
                 .replace("{failsafe wait}", failsafeWait(view))
                 .replace("{task}", task(view.work()));
+    }
+
+    /** What the failover key requests, in the words of Patroni's log. */
+    private static String request(View view) {
+        return view.failoverRequest()
+                .map(request -> request.isSwitchover() ? "switchover" : "manual failover")
+                .orElse("failover");
     }
 
     static String connectionFailure(View view) {

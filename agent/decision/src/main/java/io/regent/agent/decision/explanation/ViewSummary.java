@@ -1,5 +1,6 @@
 package io.regent.agent.decision.explanation;
 
+import io.regent.agent.decision.sync.WaitingCommits;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.InitializeClaim;
@@ -9,6 +10,7 @@ import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.WritesBlocked;
 import io.regent.dcs.operation.RestoreRecord;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Divergence;
@@ -38,6 +40,7 @@ final class ViewSummary {
         facts.put("leader", view.cluster().leader().map(MemberName::value).orElse("nobody"));
         facts.put("lease", lease(view.lease()));
         facts.put("server", server(view.postgres()));
+        blockedWrites(view).ifPresent(cause -> facts.put("writes", "blocked (%s)".formatted(cause.word())));
         work(view.work()).ifPresent(text -> facts.put("work", text));
         if (view.paused()) {
             facts.put("paused", "yes");
@@ -63,6 +66,12 @@ final class ViewSummary {
     static SequencedMap<String, String> figures(View view) {
         var figures = new LinkedHashMap<String, String>();
         describeLsn(view.postgres()).ifPresent(lsn -> figures.put("position", lsn));
+        if (view.postgres() instanceof PostgresState.Running(ServerFacts facts)) {
+            facts.replay()
+                    .flatMap(ReplayProgress::replayedAt)
+                    .ifPresent(time ->
+                            figures.put("last replayed commit", time.toInstant().toString()));
+        }
         Lsn published = view.cluster().status().optime();
         if (!published.equals(Lsn.NONE)) {
             figures.put("last published by a leader", published.toString());
@@ -81,6 +90,16 @@ final class ViewSummary {
                 .startingSince()
                 .ifPresent(since -> figures.put("starting since", seconds(Duration.ofNanos(view.now() - since))));
         return figures;
+    }
+
+    /** Why clients cannot commit on this primary. The summary of a leader change takes the end of the outage from it. */
+    private static Optional<WritesBlocked.Cause> blockedWrites(View view) {
+        return BlockedWrites.faultOfLeader(view)
+                .filter(_ -> view.isPrimary())
+                .map(WritesBlocked::cause)
+                .or(() -> WaitingCommits.lackStandbys(view)
+                        ? Optional.of(WritesBlocked.Cause.SYNC_STANDBY)
+                        : Optional.empty());
     }
 
     private static String lease(Lease lease) {

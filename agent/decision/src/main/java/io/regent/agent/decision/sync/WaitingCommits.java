@@ -93,6 +93,14 @@ public final class WaitingCommits {
         return view.isConfirmedLeader() && overdue(view).isPresent();
     }
 
+    /** Whether fewer synchronous standbys stream from this primary than a commit needs, as just after a promotion. */
+    public static boolean lackStandbys(View view) {
+        return primary(view)
+                .filter(facts -> facts.sync().names() instanceof SyncNames.Listed listed
+                        && StreamingStandby.confirmed(facts, Lsn.NONE).size() < listed.number())
+                .isPresent();
+    }
+
     /**
      * The LSN up to which this primary has acknowledged commits in synchronous mode; empty if commits wait for no standby. While too few standbys
      * acknowledge WAL, it stays at the last published value.

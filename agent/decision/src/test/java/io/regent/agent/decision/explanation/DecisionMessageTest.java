@@ -4,11 +4,15 @@ import static io.regent.agent.decision.Views.seenBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.Spec;
+import io.regent.agent.decision.Action;
+import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.DecisionTable;
+import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.Servers;
 import io.regent.agent.decision.Views;
 import io.regent.agent.decision.table.Decider;
 import io.regent.agent.view.BackgroundWork;
+import io.regent.agent.view.Demotion;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
@@ -58,6 +62,17 @@ class DecisionMessageTest {
                 .withPeer("pg-1", 3, "0/3000000");
 
         assertThat(of(demoting)).isEqualTo("released the leader lease: pg-1 has received all WAL (0/3000000)");
+    }
+
+    @Test
+    void a_demotion_on_request_says_whether_it_is_a_switchover_or_a_manual_failover() {
+        Views leader = seenBy("pg-2").asPrimary().whileLeaseIsMine();
+        var demotion = new Decision(new Action.Demote(Demotion.GRACEFUL), Rule.STEP_DOWN);
+
+        assertThat(DecisionMessage.of(leader.withFailover("pg-2", "pg-1").view(), demotion))
+                .isEqualTo("switchover: demoting myself");
+        assertThat(DecisionMessage.of(leader.withFailover("", "pg-1").view(), demotion))
+                .isEqualTo("manual failover: demoting myself");
     }
 
     @Test

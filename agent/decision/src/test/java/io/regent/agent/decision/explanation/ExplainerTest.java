@@ -38,6 +38,20 @@ class ExplainerTest {
     private static final int RANDOM_CYCLES = 2_000;
 
     @Test
+    void writes_are_blocked_on_a_primary_until_enough_synchronous_standbys_stream() {
+        assertThat(factsOfPrimary()).containsEntry("writes", "blocked (sync_standby)");
+        assertThat(factsOfPrimary("pg-1/quorum/0/2000000")).doesNotContainKey("writes");
+    }
+
+    private static Map<String, String> factsOfPrimary(String... streaming) {
+        return ViewSummary.facts(seenBy("pg-2")
+                .asPrimary()
+                .whileLeaseIsMine()
+                .waitingFor("ANY 1 (\"pg-1\",\"pg-3\")", streaming)
+                .view());
+    }
+
+    @Test
     void a_standby_that_lags_says_by_how_much_and_what_is_allowed() {
         var standby = seenBy("pg-2").asStandby().withoutAnswers().withLastPosition("0/6000000");
 

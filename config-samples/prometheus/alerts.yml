@@ -4,9 +4,16 @@
 
 groups:
   - name: regent
+    # At Prometheus' default of 1m, two short leader changes a minute apart would look like one long outage.
+    interval: 15s
     rules:
       - alert: RegentNoLeader
-        expr: max by (scope) (patroni_primary + patroni_standby_leader) == 0
+        # A leader that Prometheus cannot scrape still counts while a standby streams and sees the leader lease, or failsafe mode is active.
+        expr: >-
+          max by (scope) (patroni_primary + patroni_standby_leader) == 0
+          unless on (scope) (
+            patroni_postgres_streaming == 1 and (patroni_cluster_unlocked == 0 or patroni_failsafe_mode_is_active == 1)
+            unless on (scope) regent_leader == 1)
         for: 30s
         labels: {severity: critical}
         annotations:
@@ -249,7 +256,8 @@ groups:
           manual: monitoring.md#regentfailover
 
       - alert: RegentWatchdogMissing
-        expr: regent_watchdog_missing == 1
+        # With the settings of `regent init`, a watchdog is optional.
+        expr: regent_watchdog_missing == 1 unless regent_watchdog_optional == 1
         for: 1h
         labels: {severity: info}
         annotations:

@@ -19,6 +19,8 @@ public record Safeguards(Watchdog watchdog, Optional<Deadline> failsafeUntil, Ma
     public enum Watchdog {
         /** The watchdog works, or none is configured. */
         OK,
+        /** The default device is unusable, and the cluster's settings make a watchdog optional. */
+        OPTIONAL_AND_UNUSABLE,
         /** A watchdog is configured but unusable. */
         UNUSABLE,
         /** The watchdog is unusable and its mode is {@code required}, so this member must not become the leader. */

@@ -143,7 +143,7 @@ public record AgentSettings(
                 TagSettings.from(root),
                 CtlSettings.from(root.section("ctl"), root.section("restapi")),
                 LogSettings.from(root.section("log")),
-                WatchdogSettings.from(root.section("watchdog")),
+                WatchdogSettings.from(root.section("watchdog"), root.has("watchdog")),
                 ifComplete(VipSettings.from(root.section("vip")), "vip", root).orElse(VipSettings.NONE),
                 HostSettings.from(root.section("regent")),
                 CitusSettings.from(root),

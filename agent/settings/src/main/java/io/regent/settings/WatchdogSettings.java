@@ -1,5 +1,6 @@
 package io.regent.settings;
 
+import io.regent.dcs.SynchronousMode;
 import io.regent.settings.values.ScalarText;
 import io.regent.watchdog.WatchdogPlan.Driver;
 import io.regent.watchdog.WatchdogPlan.Mode;
@@ -13,18 +14,33 @@ import java.util.Optional;
  * The section {@code watchdog}.
  *
  * @param safetyMargin how long before the lease expires the watchdog fires; absent for half of the lease
+ * @param configured whether the configuration has this section; without it, all values are defaults
  */
-public record WatchdogSettings(Mode mode, Path device, Driver driver, Optional<Duration> safetyMargin) {
+public record WatchdogSettings(
+        Mode mode, Path device, Driver driver, Optional<Duration> safetyMargin, boolean configured) {
 
     private static final int DEFAULT_SAFETY_MARGIN = 5;
     private static final int HALF_OF_THE_LEASE = -1;
 
     /** Whether an agent with this section uses no watchdog. */
     public static boolean isOff(Map<String, Object> section) {
-        return from(new Section("watchdog", section, new Problems())).mode() == Mode.OFF;
+        return from(new Section("watchdog", section, new Problems()), /* configured= */ true)
+                        .mode()
+                == Mode.OFF;
     }
 
-    static WatchdogSettings from(Section section) {
+    /**
+     * Whether a member is fine without a watchdog device, as after {@code regent init}. With a short lease, a watchdog resets a host that stalls for a few
+     * seconds. That is not worth it if commits need a synchronous standby and the supervisor fences PostgreSQL, unless the operator has configured a watchdog.
+     */
+    public static boolean isOptional(boolean configured, boolean supervisor, ClusterSettings cluster) {
+        return !configured
+                && supervisor
+                && cluster.shortLease().isPresent()
+                && cluster.synchronous().mode() != SynchronousMode.OFF;
+    }
+
+    static WatchdogSettings from(Section section, boolean configured) {
         Mode mode = section.value("mode").map(value -> mode(section, value)).orElse(Mode.AUTOMATIC);
         long margin = section.seconds(
                         "safety_margin",
@@ -36,7 +52,8 @@ public record WatchdogSettings(Mode mode, Path device, Driver driver, Optional<D
                 mode,
                 section.file("device").orElse(Path.of("/dev/watchdog")),
                 section.choice("driver", Driver.DEFAULT, Driver.class),
-                margin == HALF_OF_THE_LEASE ? Optional.empty() : Optional.of(Duration.ofSeconds(margin)));
+                margin == HALF_OF_THE_LEASE ? Optional.empty() : Optional.of(Duration.ofSeconds(margin)),
+                configured);
         section.reportUnknown();
         return settings;
     }

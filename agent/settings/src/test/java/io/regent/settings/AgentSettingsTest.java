@@ -92,7 +92,8 @@ class AgentSettingsTest {
                         WatchdogPlan.Mode.AUTOMATIC,
                         Path.of("/dev/watchdog"),
                         WatchdogPlan.Driver.DEFAULT,
-                        Optional.of(Duration.ofSeconds(5))));
+                        Optional.of(Duration.ofSeconds(5)),
+                        /* configured= */ false));
         assertThat(settings.regent()).isEqualTo(new HostSettings(true, Optional.empty()));
         assertThat(settings.unsupported()).isEmpty();
         assertThat(loaded("").warnings()).isEmpty();

@@ -6,7 +6,6 @@ import io.regent.cluster.doctor.DoctorFinding;
 import io.regent.cluster.doctor.RemedyStep;
 import io.regent.ctl.doctor.observation.HostView.WatchdogDevice;
 import io.regent.ctl.doctor.observation.Observations;
-import io.regent.dcs.SynchronousMode;
 import io.regent.restapi.client.MemberStatus;
 import io.regent.settings.WatchdogSettings;
 import java.util.ArrayList;
@@ -42,15 +41,11 @@ final class WatchdogRules {
         return DoctorFinding.ifAny(WATCHDOG_ABSENT, evidence, remedy);
     }
 
-    /**
-     * Whether {@code doctor} should not recommend a watchdog device. With a short lease, a watchdog resets a host that stalls for a few seconds. That is not
-     * worth it if commits need a synchronous standby and the supervisor fences PostgreSQL, unless the operator has configured a watchdog.
-     */
     private static boolean isDeviceOptional(Observations observations) {
-        return !observations.localConfig().has("watchdog")
-                && observations.localConfig().flag("regent.supervisor", true)
-                && observations.settings().shortLease().isPresent()
-                && observations.settings().synchronous().mode() != SynchronousMode.OFF;
+        return WatchdogSettings.isOptional(
+                observations.localConfig().has("watchdog"),
+                observations.localConfig().flag("regent.supervisor", true),
+                observations.settings());
     }
 
     private static void checkDevice(Observations observations, List<String> evidence, List<RemedyStep> remedy) {

@@ -33,7 +33,7 @@ public final class Prometheus {
     /** Starts Prometheus, and returns when it has scraped every member. It is stopped when the workspace closes. */
     public static Prometheus start(Workspace workspace, List<Node> nodes, String rules) {
         var prometheus = new Prometheus(workspace, nodes);
-        workspace.write("alerts.yml", rules);
+        workspace.write("alerts.yml", atGlobalInterval(rules));
         prometheus.scrapeWithTls(Set.of());
         Path file = workspace.write("prometheus.yml", """
                 global: {evaluation_interval: 1s}
@@ -46,6 +46,11 @@ public final class Prometheus {
                   - {files: [targets.yml], refresh_interval: 2s}
                 """);
         return prometheus.run(file);
+    }
+
+    /** The rules without their own interval, so that a test's {@code evaluation_interval} applies. */
+    public static String atGlobalInterval(String rules) {
+        return rules.replaceAll("(?m)^ +interval: .*\n", "");
     }
 
     private Prometheus run(Path configuration) {

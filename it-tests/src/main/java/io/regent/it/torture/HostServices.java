@@ -104,7 +104,7 @@ record HostServices(
                 scrape_configs:
                 - {job_name: regent, static_configs: [{targets: [%s]}]%s}
                 """.formatted(
-                        gateway.write("alerts.yml", read(Prometheus.RULES)),
+                        gateway.write("alerts.yml", Prometheus.atGlobalInterval(read(Prometheus.RULES))),
                         members().stream()
                                 .map(host -> "'%s:8008'".formatted(host.address()))
                                 .collect(Collectors.joining(", ")),

@@ -9,6 +9,7 @@ import io.regent.it.harness.Shell;
 import io.regent.it.harness.TestClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -40,6 +41,9 @@ class AlertRulesIT {
             new Fault("a cluster in order", NOBODY, 120, Map.of()),
             new Fault("a switchover", NOBODY, 3, Map.of(takeovers("switchover"), "0 1" + LATER)),
             new Fault("nobody leads", "RegentNoLeader", 2, Map.of("patroni_primary" + PG_1, "0" + LATER)),
+            new Fault("only Prometheus cannot reach the leader", NOBODY, 2, withoutLeadersMetrics("0", "0")),
+            new Fault("the same in failsafe mode", "RegentFailsafe", 2, withoutLeadersMetrics("1", "1")),
+            new Fault("the leader's host is lost", "RegentNoLeader", 2, withoutLeadersMetrics("1", "0")),
             new Fault(
                     "the leader's disk is full",
                     "RegentWritesBlocked",
@@ -151,6 +155,20 @@ class AlertRulesIT {
                     62,
                     Map.of("regent_watchdog_missing" + PG_1, "1" + LATER)),
             new Fault(
+                    "a default host has no watchdog",
+                    NOBODY,
+                    62,
+                    Map.of(
+                            "regent_watchdog_missing" + PG_1,
+                            "1" + LATER,
+                            "regent_watchdog_optional" + PG_1,
+                            "1" + LATER)),
+            new Fault(
+                    "a host of an earlier release has no watchdog",
+                    "RegentWatchdogMissing",
+                    62,
+                    Map.of("regent_watchdog_missing" + PG_1, "1" + LATER, "regent_watchdog_optional" + PG_1, "")),
+            new Fault(
                     "a certificate ends",
                     "RegentCertificateEnds",
                     2,
@@ -182,6 +200,30 @@ class AlertRulesIT {
         assertThat(Files.readAllLines(RULES).stream().filter(line -> line.contains("alert: ")))
                 .as("every alert has its fault")
                 .allMatch(line -> FAULTS.stream().anyMatch(fault -> line.endsWith(" " + fault.alert())));
+    }
+
+    /** Each leader change is seen by one scrape, and they are a minute apart, which is Prometheus' default interval of evaluation. */
+    @Test
+    void at_the_samples_interval_two_short_leader_changes_are_no_outage() throws IOException {
+        Path sample = Distribution.top().resolve("config-samples/prometheus.yml");
+        String interval = inRules("(?m)^ +interval: (\\S+)").getFirst();
+        assertThat(Files.readString(sample))
+                .contains("scrape_interval: " + interval, "evaluation_interval: " + interval);
+        var file = clusters.workspace().write("interval-test.yml", """
+                rule_files: [%s]
+                evaluation_interval: %s
+                tests:
+                - interval: 15s
+                  input_series:
+                    - {series: 'patroni_primary%3$s', values: '1 1 1 1 0 1 1 1 0 1 1 1 0 0 0'}
+                    - {series: 'patroni_standby_leader%3$s', values: '0x14'}
+                  promql_expr_test:
+                    - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 2m, exp_samples: []}
+                    - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 3m30s, exp_samples: [{value: 1}]}
+                """.formatted(RULES, interval, PG_1));
+
+        assertThat(Shell.run("promtool", "test", "rules", file.toString()).orFail())
+                .contains("SUCCESS");
     }
 
     @Test
@@ -256,6 +298,8 @@ class AlertRulesIT {
                 "regent_waiting_commits",
                 "regent_waiting_commits_since",
                 "regent_archive_failing",
+                "patroni_cluster_unlocked",
+                "regent_watchdog_optional",
                 "regent_watchdog_missing")) {
             series.put(quiet + PG_1, "0" + LATER);
             series.put(quiet + PG_2, "0" + LATER);
@@ -280,6 +324,19 @@ class AlertRulesIT {
         series.put(up("pg-1"), "1" + LATER);
         series.put(up("pg-2"), "1" + LATER);
         return series;
+    }
+
+    /** Prometheus scrapes only the standby, which still reports that it streams. */
+    private static Map<String, String> withoutLeadersMetrics(String unlocked, String failsafe) {
+        return Map.of(
+                "patroni_primary" + PG_1,
+                "",
+                "regent_leader" + PG_1,
+                "",
+                "patroni_cluster_unlocked" + PG_2,
+                unlocked + LATER,
+                "patroni_failsafe_mode_is_active" + PG_2,
+                failsafe + LATER);
     }
 
     private static String takeovers(String reason) {

@@ -318,6 +318,10 @@ public final class Metrics {
                 "regent_watchdog_missing",
                 "Value is 1 if a watchdog is configured but unusable, 0 otherwise.",
                 status.safeguards().watchdog() != Watchdog.OK);
+        text.gauge(
+                "regent_watchdog_optional",
+                "Value is 1 if the watchdog is missing and the settings make it optional, 0 otherwise.",
+                status.safeguards().watchdog() == Watchdog.OPTIONAL_AND_UNUSABLE);
     }
 
     /** Writes how much WAL each slot retains. This shows which inactive slot is filling the disk. */

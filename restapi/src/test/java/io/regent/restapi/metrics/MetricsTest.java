@@ -235,6 +235,15 @@ class MetricsTest {
                         "patroni_postgres_state -1");
     }
 
+    @Test
+    void an_optional_watchdog_still_counts_as_missing() {
+        assertThat(lines(TestNode.leader()
+                        .guardedBy(new Safeguards(Watchdog.OPTIONAL_AND_UNUSABLE, Optional.empty(), Map.of()))))
+                .contains("regent_watchdog_missing 1", "regent_watchdog_optional 1");
+        assertThat(lines(TestNode.leader().guardedBy(new Safeguards(Watchdog.UNUSABLE, Optional.empty(), Map.of()))))
+                .contains("regent_watchdog_missing 1", "regent_watchdog_optional 0");
+    }
+
     private static String[] lines(TestNode node) {
         return text(node)
                 .lines()

@@ -38,6 +38,7 @@ import io.regent.restapi.Safeguards.Watchdog;
 import io.regent.restapi.ServerStatus;
 import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.StatusSource;
+import io.regent.settings.WatchdogSettings;
 import io.regent.watchdog.WatchdogState;
 import java.time.Duration;
 import java.time.Instant;
@@ -262,11 +263,19 @@ public final class PublishedStatus implements StatusSource {
         return new Safeguards(
                 switch (view.watchdog()) {
                     case WatchdogState.Off _, WatchdogState.Ready _, WatchdogState.Armed _ -> Watchdog.OK;
-                    case WatchdogState.Unusable _ -> Watchdog.UNUSABLE;
+                    case WatchdogState.Unusable _ ->
+                        isWatchdogOptional() ? Watchdog.OPTIONAL_AND_UNUSABLE : Watchdog.UNUSABLE;
                     case WatchdogState.Failed _ -> Watchdog.REQUIRED_BUT_UNUSABLE;
                 },
                 failsafeUntil(view),
                 lastRead.map(Cluster::failsafe).orElseGet(Collections::emptySortedMap));
+    }
+
+    private boolean isWatchdogOptional() {
+        return WatchdogSettings.isOptional(
+                settings.file().watchdog().configured(),
+                settings.file().regent().supervisor(),
+                settings.cluster());
     }
 
     /**

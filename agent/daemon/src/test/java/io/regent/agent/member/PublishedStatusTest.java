@@ -11,6 +11,7 @@ import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresState;
+import io.regent.restapi.Safeguards;
 import io.regent.restapi.StatusSnapshot;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,6 +22,8 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the API answers from. */
 class PublishedStatusTest {
@@ -47,6 +50,29 @@ class PublishedStatusTest {
         assertThat(snapshot.heartbeat().isLeaderAt(node.clock.nanos())).isFalse();
         assertThat(snapshot.dcs().currentClusterAt(node.clock.nanos())).isEmpty();
         assertThat(snapshot.node().system()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                          | 5  | quorum | OPTIONAL_AND_UNUSABLE
+            watchdog: {mode: automatic} | 5  | quorum | UNUSABLE
+            regent: {supervisor: false} | 5  | quorum | UNUSABLE
+            ''                          | 30 | quorum | UNUSABLE
+            ''                          | 5  | off    | UNUSABLE
+            """)
+    void a_watchdog_is_optional_only_with_the_settings_of_init(
+            String local, int ttl, String mode, Safeguards.Watchdog expected) {
+        try (var member = new FakeNode(Samples.settings(Samples.yaml(data) + local)).initialized()) {
+            member.dcs.put(
+                    FakeNode.PREFIX + "config",
+                    "{\"ttl\":%d,\"loop_wait\":1,\"retry_timeout\":2,\"synchronous_mode\":\"%s\"}"
+                            .formatted(ttl, mode));
+            member.watchdog.refuse("no such device");
+
+            member.publishes(Samples.standby(1));
+
+            assertThat(member.status.snapshot().safeguards().watchdog()).isEqualTo(expected);
+        }
     }
 
     @Test

@@ -1,7 +1,6 @@
 package io.regent.agent.execution;
 
 import io.regent.agent.decision.members.FollowTarget;
-import io.regent.agent.decision.members.MemberSelection;
 import io.regent.agent.decision.members.UpstreamChoice;
 import io.regent.agent.view.DataSource;
 import io.regent.agent.view.Task;
@@ -75,7 +74,6 @@ final class RepairCommands {
         return repository(view)
                 .filter(RepositoryReader::restoresOverData)
                 .filter(_ -> plan.methods().stream().allMatch(ClonePlan.Basebackup.class::isInstance))
-                .filter(_ -> !MemberSelection.isListedInSyncKey(view))
                 .flatMap(reader -> FollowTarget.of(view)
                         .upstream()
                         .flatMap(source -> UpstreamChoice.of(source, view))

@@ -167,7 +167,7 @@ final class ServerCommands {
     /**
      * Clones the source, replacing any existing data. A standby cluster without a {@code host} uses a method that needs no connection.
      *
-     * @param fromLeader {@code reinit --from-leader}: take a base backup of that server, and skip the other replica creation methods
+     * @param fromLeader take a base backup of that server, and skip the backup repository and the other replica creation methods
      */
     void cloneFrom(View view, DataSource source, boolean fromLeader) {
         boolean hasNoSourceHost = source instanceof DataSource.Remote

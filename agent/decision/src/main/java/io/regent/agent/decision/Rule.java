@@ -133,6 +133,10 @@ public enum Rule {
             "not initializing an empty cluster: the backup repository cannot be read, and may have base backups. Fix the error in"
                     + " the agent log. To start empty, set bootstrap.ignore_backups: true and restart the agent"),
     CLONE_WITHOUT_LEADER("D-066", "bootstrapping without a leader"),
+    BACKUP_MAY_LACK_COMMITS(
+            "D-066",
+            "not restoring a backup while there is no leader: the sync key lists this member, and the backup may lack commits that it"
+                    + " has acknowledged. Start another member. To accept the loss, turn synchronous_mode off"),
     CLONE("D-065", "trying to bootstrap from another member"),
     WAIT_FOR_LEADER("D-067", "waiting for leader to bootstrap"),
     FINISH_REWIND("D-104", "running pg_rewind again, because the last run did not finish"),
@@ -346,8 +350,7 @@ public enum Rule {
             "D-195",
             "removing the synchronous standbys from the DCS before the promotion, because the checkpointer has not applied synchronous_standby_names"),
     RELEASE_NOT_SYNC("D-151", "released the leader lease: according to the sync key I may lack acknowledged commits"),
-    ASK_RELEASE(
-            "D-213", "waiting for the leader to remove me from the synchronous standbys before stopping PostgreSQL"),
+    ASK_RELEASE("D-213", "waiting for the leader to remove me from the synchronous standbys first"),
     RELEASE_STANDBY_PAUSED("D-171", "PAUSE: released leader key voluntarily, I am not a primary"),
     RELEASE_WITHOUT_LOGIN("D-171", "released the leader lease without promoting: {no session}"),
     STOP_SILENT_STANDBY(

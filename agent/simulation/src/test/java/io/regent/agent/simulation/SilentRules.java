@@ -148,7 +148,7 @@ final class SilentRules {
                 Rule.AWAIT_REWIND,
                 Rule.REQUEST_DURING_REWIND);
         because("all hosts have the same libraries (FitnessScenariosTest)", Rule.PEER_FITTER);
-        because("nobody keeps a backup", Rule.CLONE_WITHOUT_LEADER);
+        because("nobody keeps a backup", Rule.CLONE_WITHOUT_LEADER, Rule.BACKUP_MAY_LACK_COMMITS);
         because("servers are killed here, and not told to stop (AilingTest)", Rule.FINISH_STOP);
         because(
                 DEFAULTS,

@@ -6,6 +6,7 @@ import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.members.FollowTarget;
 import io.regent.agent.decision.members.MemberSelection;
+import io.regent.agent.decision.sync.SyncStandbyRemoval;
 import io.regent.agent.decision.takeover.WatchdogArming;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DataSource;
@@ -135,7 +136,8 @@ public final class DataDirectoryRules {
         boolean bootstrapped = view.cluster().initialization() instanceof Initialization.Done;
         return MemberSelection.cloneSource(view, false)
                 .filter(source -> bootstrapped && !leaderAwaitsPromotion(view))
-                .map(source -> new Decision(new Action.Clone(source), rule))
+                .flatMap(source ->
+                        SyncStandbyRemoval.awaitRemoval(view).or(() -> Decisions.of(new Action.Clone(source), rule)))
                 .or(() -> cloneWithoutLeader(view))
                 .or(() -> Decisions.waits(Rule.WAIT_FOR_LEADER));
     }
@@ -157,15 +159,20 @@ public final class DataDirectoryRules {
     /**
      * While an existing cluster has no leader, a replica may be created from a backup. This waits until the DCS has the
      * dynamic configuration. Before that, the first leader is still starting, and may have been restored to a point
-     * before the backup. The new replica would then be ahead of it.
+     * before the backup. The new replica would then be ahead of it. A member that the sync key lists restores nothing,
+     * because it would then vouch for commits that it no longer has.
      */
     private static Optional<Decision> cloneWithoutLeader(View view) {
-        return view.cluster().initialization() instanceof Initialization.Done
-                        && view.lease() instanceof Lease.Vacant
-                        && view.cluster().config().isPresent()
-                        && view.settings().mayCloneWithoutLeader()
-                ? Decisions.of(new Action.CloneWithoutLeader(), Rule.CLONE_WITHOUT_LEADER)
-                : Decisions.none();
+        boolean possible = view.cluster().initialization() instanceof Initialization.Done
+                && view.lease() instanceof Lease.Vacant
+                && view.cluster().config().isPresent()
+                && view.settings().mayCloneWithoutLeader();
+        if (!possible) {
+            return Decisions.none();
+        }
+        return MemberSelection.isListedInSyncKey(view)
+                ? Decisions.waits(Rule.BACKUP_MAY_LACK_COMMITS)
+                : Decisions.of(new Action.CloneWithoutLeader(), Rule.CLONE_WITHOUT_LEADER);
     }
 
     /**

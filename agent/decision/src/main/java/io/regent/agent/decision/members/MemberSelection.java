@@ -1,6 +1,7 @@
 package io.regent.agent.decision.members;
 
 import io.regent.agent.decision.failsafe.FailsafeTopology;
+import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.view.DataSource;
 import io.regent.agent.view.FailedWork;
 import io.regent.agent.view.Task;
@@ -114,13 +115,15 @@ public final class MemberSelection {
      * The member to clone. The first choice is a running standby with the {@code clonefrom} tag, the second (only with
      * {@code self_repair}) a healthy streaming standby, and the last the leader. The choice among several standbys
      * depends on this member's name, to spread the load. It is never this member, even if the DCS names it as the
-     * leader. Sources in this member's site, including the leader, take precedence over all others.
+     * leader. Sources in this member's site, including the leader, take precedence over all others. A member that
+     * {@linkplain #isListedInSyncKey the sync key lists} clones only the leader.
      *
      * @param fromLeader whether only the leader may be cloned
      */
     public static Optional<DataSource> cloneSource(View view, boolean fromLeader) {
-        return cloneSource(view, fromLeader, view.settings().site())
-                .or(() -> cloneSource(view, fromLeader, Optional.empty()));
+        boolean onlyLeader = fromLeader || isListedInSyncKey(view);
+        return cloneSource(view, onlyLeader, view.settings().site())
+                .or(() -> cloneSource(view, onlyLeader, Optional.empty()));
     }
 
     private static Optional<DataSource> cloneSource(View view, boolean fromLeader, Optional<String> site) {
@@ -154,7 +157,6 @@ public final class MemberSelection {
     /** Whether {@code self_repair} clones this standby instead of the leader. After a failed clone it does not, in case the standby was the cause. */
     private static boolean mayCloneInsteadOfLeader(View view, Member standby) {
         boolean wanted = view.settings().rejoining().selfRepair()
-                && !isListedInSyncKey(view)
                 && view.wantsPrimary()
                 && OperationKind.describeOpenOperations(view.cluster()).isEmpty()
                 && FailedWork.current(view)
@@ -170,13 +172,13 @@ public final class MemberSelection {
     }
 
     /**
-     * Whether the sync key lists this member as a standby. It can then win a failover as soon as it runs again, so its new data must have every
-     * acknowledged commit. Only a clone of the leader guarantees that.
+     * Whether the sync key lists this member. It can then vote in a failover, or win it, as soon as it runs again. So its new data must have every
+     * acknowledged commit. Only a {@code pg_basebackup} of the leader guarantees that.
      */
     public static boolean isListedInSyncKey(View view) {
-        return view.cluster()
-                .sync()
-                .filter(sync -> sync.value().isStandby(view.me()))
-                .isPresent();
+        return Synchronous.isOn(view)
+                && Synchronous.syncState(view)
+                        .filter(sync -> sync.includes(view.me()))
+                        .isPresent();
     }
 }

@@ -71,7 +71,8 @@ public final class OperatorRequests {
             return refuse("Cluster has no leader, can not reinitialize");
         }
         Optional<Decision> refusal = request.discardsNewerData() ? Decisions.none() : NewerWalGuard.refuseIfNewer(view);
-        return refusal.or(() -> Decisions.of(new Action.Clone(source.orElseThrow()), Rule.REINITIALIZE));
+        return refusal.or(() -> request.fromLeader() ? Decisions.none() : SyncStandbyRemoval.awaitRemoval(view))
+                .or(() -> Decisions.of(new Action.Clone(source.orElseThrow()), Rule.REINITIALIZE));
     }
 
     private static Optional<Decision> refuse(String reason) {

@@ -18,8 +18,8 @@ import java.util.Optional;
 
 /**
  * Before a synchronous standby stops PostgreSQL, it asks the leader to remove it from the synchronous standbys, so that
- * commits do not block. It waits for at most twice {@code loop_wait}, and not at all without the DCS or during a write
- * hold.
+ * commits do not block. It does the same before it replaces its data, so that it may use any source. It waits for at
+ * most twice {@code loop_wait}, and not at all without the DCS or during a write hold.
  */
 public final class SyncStandbyRemoval {
 
@@ -27,6 +27,11 @@ public final class SyncStandbyRemoval {
 
     public static Optional<Decision> decide(View view) {
         boolean standby = view.postgres() instanceof Running(ServerFacts facts) && facts.role() == Role.STANDBY;
+        return standby ? awaitRemoval(view) : Decisions.none();
+    }
+
+    /** Waits while the sync key lists this member as a standby, whether or not its server runs. */
+    public static Optional<Decision> awaitRemoval(View view) {
         boolean isSynchronous = Synchronous.isOn(view)
                 && !view.hasWriteHold()
                 && view.dcs() instanceof DcsView.Seen
@@ -40,7 +45,7 @@ public final class SyncStandbyRemoval {
                 .releaseAskedAt()
                 .filter(since -> view.now() - since >= maxWait.toNanos())
                 .isPresent();
-        return standby && isSynchronous && !waitedLongEnough ? Decisions.waits(Rule.ASK_RELEASE) : Decisions.none();
+        return isSynchronous && !waitedLongEnough ? Decisions.waits(Rule.ASK_RELEASE) : Decisions.none();
     }
 
     /** Whether the member key has to carry the request for removal after this decision. */
@@ -52,6 +57,7 @@ public final class SyncStandbyRemoval {
     public static Optional<Long> requestedAt(View view, Decision decision) {
         boolean stopping = view.work() instanceof BackgroundWork.Running
                 || decision.action() instanceof Action.Restart
+                || decision.action() instanceof Action.Clone
                 || decision.action() instanceof Action.Demote;
         Optional<Long> before = view.memory().sync().releaseAskedAt();
         if (decision.rule() == Rule.ASK_RELEASE) {

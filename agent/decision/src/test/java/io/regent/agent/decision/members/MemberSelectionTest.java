@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.Spec;
 import io.regent.agent.decision.Views;
 import io.regent.agent.view.DataSource;
+import io.regent.dcs.SynchronousMode;
+import io.regent.settings.SynchronousSettings;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -39,6 +41,7 @@ class MemberSelectionTest {
                 .withoutData()
                 .whileLeaseIsHeldBy("pg-1")
                 .with(settings -> settings.selfRepair = true)
+                .synchronous(new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1))
                 .withMember("pg-1", Map.of("role", "primary", "timeline", 3))
                 .withMember("pg-3", Map.of("timeline", 3, "replication_state", "streaming"));
 

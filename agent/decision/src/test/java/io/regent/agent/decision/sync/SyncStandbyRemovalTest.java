@@ -3,6 +3,7 @@ package io.regent.agent.decision.sync;
 import static io.regent.agent.decision.Decided.is;
 import static io.regent.agent.decision.Decided.isDemotion;
 import static io.regent.agent.decision.Decided.isWait;
+import static io.regent.agent.decision.Origins.member;
 import static io.regent.agent.decision.Views.seenBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -18,8 +19,10 @@ import io.regent.agent.view.View;
 import io.regent.dcs.SynchronousMode;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** A synchronous standby asks to be released before it stops. */
@@ -50,22 +53,45 @@ class SyncStandbyRemovalTest {
 
     @Test
     void it_does_not_wait_longer_than_two_turns() {
+        is(waitedInVain(relied().asked(RESTART)), new Action.Restart(RESTART), Rule.RESTART);
+    }
+
+    @Test
+    void it_clones_a_tagged_standby_only_after_its_removal_and_otherwise_the_leader() {
+        var reinitialize = new OperatorRequest.Reinitialize(false, true);
+        Map<UnaryOperator<Views>, Rule> causes =
+                Map.of(views -> views.asked(reinitialize), Rule.REINITIALIZE, Views::withoutData, Rule.CLONE);
+
+        causes.forEach((cause, rule) -> {
+            Views views = cause.apply(relied().withMember("pg-3", Map.of("tags", Map.of("clonefrom", true))));
+
+            isWait(views, Rule.ASK_RELEASE);
+            is(waitedInVain(views), new Action.Clone(member("pg-1")), rule);
+            is(views.promising("pg-1", 0, "pg-3"), new Action.Clone(member("pg-3")), rule);
+        });
+    }
+
+    @Test
+    void it_does_not_wait_to_clone_the_leader_on_request() {
         is(
-                relied().asked(RESTART)
-                        .remembering(past -> past.sync = new SyncMemory(
-                                Optional.empty(),
-                                Optional.empty(),
-                                Optional.of(Views.NOW - Duration.ofSeconds(20).toNanos()),
-                                new TreeMap<>(),
-                                new TreeMap<>(),
-                                new TreeMap<>())),
-                new Action.Restart(RESTART),
-                Rule.RESTART);
+                relied().asked(new OperatorRequest.Reinitialize(true, true)),
+                new Action.Clone(member("pg-1")),
+                Rule.REINITIALIZE);
     }
 
     @Test
     void it_does_not_wait_for_a_store_that_is_silent() {
         isDemotion(relied().whileDcsIsSilent().stopping(), Demotion.GRACEFUL, Rule.STOP_SERVER);
+    }
+
+    private static Views waitedInVain(Views views) {
+        return views.remembering(past -> past.sync = new SyncMemory(
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(Views.NOW - Duration.ofSeconds(20).toNanos()),
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeMap<>()));
     }
 
     private static Views relied() {

@@ -48,6 +48,7 @@ import java.util.Optional;
  * @param connectionsProblem why its server refuses new connections of applications
  * @param forkFailed its postmaster has repeatedly failed to fork within the last hour
  * @param crashRecoveries how often its primary was in crash recovery within {@code crash_window}
+ * @param failsafeWait its agent has just started, and failsafe mode still keeps it out of the leader race
  * @param spareBytes the free space on its fullest volume; published by a standby only while the leader's disk is full
  * @param blockedPortOf the leader whose REST API it reaches, but not its PostgreSQL port; published only while commits wait on that leader
  * @param reaches the other standbys that it reaches; published only while commits wait on the leader
@@ -106,6 +107,7 @@ public record MemberData(
         Optional<String> connectionsProblem,
         boolean forkFailed,
         Optional<Long> crashRecoveries,
+        boolean failsafeWait,
         Optional<Long> spareBytes,
         Optional<String> blockedPortOf,
         List<MemberName> reaches,

@@ -63,8 +63,7 @@ class QuorumCommitIT {
         var cluster = clusters.shared(3);
         awaitQuorum(cluster);
         Node former = cluster.awaitLeader();
-        // In failsafe mode a standby cannot be promoted in its agent's first 20 s, and the former leader would win.
-        cluster.configure("{\"failsafe_mode\":false,\"regent\":{\"crash_recovery_timeout\":2}}");
+        cluster.configure("{\"regent\":{\"crash_recovery_timeout\":2}}");
         int logged = former.logText().length();
         var stopped = new ArrayList<Pid>();
 
@@ -80,7 +79,6 @@ class QuorumCommitIT {
         } finally {
             stopped.stream().filter(Pid::alive).forEach(process -> process.send(Pid.Signal.CONT));
         }
-        cluster.configure("{\"failsafe_mode\":true}");
     }
 
     /** A named pipe in place of a file that the startup process reads keeps it from finishing before it is stopped. */

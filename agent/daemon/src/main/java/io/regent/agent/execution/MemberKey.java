@@ -175,6 +175,7 @@ public final class MemberKey {
                 /* connectionsProblem= */ ClientLimits.connectionsProblem(view),
                 /* forkFailed= */ view.vitals().forkFailure().isPresent(),
                 /* crashRecoveries= */ SlowCrashRecovery.count(view),
+                /* failsafeWait= */ SlowCrashRecovery.cannotTakeOverYet(view),
                 /* spareBytes= */ FullDiskSwitchover.spareBytes(view),
                 /* blockedPortOf= */ ReachableStandbys.blockedPort(view)
                         .map(port -> port.leader().value()),

@@ -123,11 +123,11 @@ public final class Forecast {
 
     /**
      * Whether a failover loses no acknowledged commit. True in synchronous mode, where only a standby with all those
-     * commits can be promoted, and in a standby cluster or write hold, where no member accepts writes.
+     * commits can be promoted, and in a standby cluster, which has no commits of its own. A write hold is not enough: a standby may still lack earlier commits.
      */
     private boolean isLossless() {
         View leader = currentViews.leader();
-        return !leader.wantsPrimary()
+        return leader.isStandbyCluster()
                 || (Synchronous.isOn(leader) && Synchronous.syncState(leader).isPresent());
     }
 

@@ -26,10 +26,8 @@ final class RowsOfLostClusters {
         configurations.put("not written yet", Views::withoutConfig);
         configurations.put("written", Situations.NOTHING);
         configurations.put("quorum, listed", views -> inQuorumMode(views).promising("pg-1", 0, "pg-2"));
-        configurations.put(
-                "quorum, last leader", views -> inQuorumMode(views).promising("pg-2", 0, "pg-1"));
-        configurations.put(
-                "quorum, not listed", views -> inQuorumMode(views).promising("pg-1", 0, "pg-3"));
+        configurations.put("quorum, last leader", views -> inQuorumMode(views).promising("pg-2", 0, "pg-1"));
+        configurations.put("quorum, not listed", views -> inQuorumMode(views).promising("pg-1", 0, "pg-3"));
         configurations.put("async, listed", views -> views.promising("pg-1", 0, "pg-2"));
         table.add(
                 "No data, no leader, a method that needs none: dynamic configuration",

@@ -8,12 +8,16 @@ import static io.regent.agent.simulation.Play.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.agent.decision.Rule;
+import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.server.Server;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.dcs.SynchronousMode;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -62,6 +66,40 @@ class CrashRecoveryScenariosTest {
     @Test
     void a_cluster_without_the_setting_waits_for_the_recovery() {
         play(LikeInit.DEFAULT, stage -> assertRecoversInPlace(stage, crash(stage, Killed.BACKEND, SLOW)));
+    }
+
+    @Test
+    void the_recovery_continues_while_failsafe_mode_keeps_the_standbys_from_a_promotion() {
+        play(cluster(SynchronousMode.QUORUM), stage -> {
+            stage.runFor(Duration.ofSeconds(30));
+            SimulatedNode primary = leader(stage);
+            stage.world().nodes().stream()
+                    .filter(node -> node != primary)
+                    .forEach(standby -> stage.happen(Kind.KILL_AGENT, standby.name(), Duration.ofSeconds(1)));
+            stage.runFor(Duration.ofSeconds(6));
+
+            primary.server().tempo().nextRecoveryTakes(Duration.ofSeconds(8));
+            primary.server().loseBackend();
+
+            assertRecoversInPlace(stage, primary);
+        });
+    }
+
+    @Test
+    void no_order_of_faults_loses_a_commit() {
+        Set<Kind> faults = EnumSet.of(
+                Kind.KILL_BACKEND,
+                Kind.KILL_SERVER,
+                Kind.SLOW_REPLICATION,
+                Kind.CUT_NODES,
+                Kind.CUT_FROM_STORE,
+                Kind.KILL_AGENT,
+                Kind.SWITCHOVER);
+        List<Histories.Ended> histories = SimulationTest.assertSound(
+                new Histories(3, Duration.ofMinutes(12), faults, cluster(SynchronousMode.QUORUM)),
+                SimulationTest.seeds(2_101, 2_110));
+
+        assertThat(histories).anyMatch(ended -> ended.verdict().fired().containsKey(Rule.CRASH_RECOVERY_TOO_SLOW));
     }
 
     @Test

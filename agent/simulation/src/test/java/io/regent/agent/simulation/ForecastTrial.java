@@ -36,13 +36,7 @@ final class ForecastTrial {
 
     static Prediction run(Stage stage, AssumedFailure loss, Runnable failure) {
         World world = stage.world();
-        Prediction prediction = Forecast.of(
-                        world.nodes().stream()
-                                .flatMap(node -> node.sightings().lastCycle().stream())
-                                .map(ForecastTrial::overTheWire)
-                                .toList(),
-                        loss)
-                .orElseThrow();
+        Prediction prediction = predict(stage, loss);
         Supplier<String> story = () -> "%s: %s%n%s".formatted(loss, prediction, stage.story());
         int promotions = world.ledger().promotions().size();
 
@@ -70,6 +64,16 @@ final class ForecastTrial {
                 .as(story)
                 .hasSize(promotions + (prediction instanceof Prediction.Failover ? 1 : 0));
         return prediction;
+    }
+
+    static Prediction predict(Stage stage, AssumedFailure loss) {
+        return Forecast.of(
+                        stage.world().nodes().stream()
+                                .flatMap(node -> node.sightings().lastCycle().stream())
+                                .map(ForecastTrial::overTheWire)
+                                .toList(),
+                        loss)
+                .orElseThrow();
     }
 
     /** {@code regentctl} gets a view without the dynamic configuration. */

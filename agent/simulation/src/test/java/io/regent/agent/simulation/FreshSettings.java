@@ -4,6 +4,7 @@ import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.world.Wiring;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
+import java.util.Map;
 
 /**
  * The clusters of fresh seeds, in which each request between members draws its own latency and loss.
@@ -24,6 +25,11 @@ record FreshSettings(boolean likeInit, int ttl) implements Wiring {
     @Override
     public boolean memberLinksVary() {
         return true;
+    }
+
+    @Override
+    public Map<String, Object> cluster() {
+        return likeInit ? Map.of("regent", Map.of("crash_recovery_timeout", Math.max(2, ttl / 3))) : Map.of();
     }
 
     @Override

@@ -212,9 +212,7 @@ final class SilentRules {
                 Rule.AWAIT_WHOLE_STANDBY,
                 Rule.AWAIT_TURN,
                 Rule.NEXT_TURN);
-        because(
-                "random histories set no crash_recovery_timeout (CrashRecoveryScenariosTest)",
-                Rule.CRASH_RECOVERY_TOO_SLOW);
+        because("crash_recovery_timeout is not set; it is in CrashRecoveryScenariosTest", Rule.CRASH_RECOVERY_TOO_SLOW);
         because(ARCHIVED, Rule.IRRECONCILABLE, Rule.LEAVE_IRRECONCILABLE);
         because(
                 RARE,

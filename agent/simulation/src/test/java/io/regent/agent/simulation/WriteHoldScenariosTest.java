@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
 import io.regent.agent.decision.Rule;
+import io.regent.agent.forecast.AssumedFailure;
+import io.regent.agent.forecast.Prediction;
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.world.Configuration;
 import io.regent.agent.simulation.world.SimulatedNode;
@@ -23,6 +25,7 @@ import io.regent.postgres.Role;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +49,24 @@ class WriteHoldScenariosTest {
             assertThat(stage.world().rulesFired()).containsKey(Rule.HOLD).doesNotContainKey(Rule.STANDBY_LEADER);
             release(stage);
             assertThat(writer(stage)).containsSame(first);
+        });
+    }
+
+    @Test
+    void the_forecast_counts_the_earlier_commits_that_an_asynchronous_standby_lacks() {
+        play(stage -> {
+            SimulatedNode first = leader(stage);
+            stage.world().nodes().stream()
+                    .filter(node -> node != first)
+                    .forEach(standby -> stage.happen(Kind.HANG_NODES, first.name(), standby.name(), MINUTES));
+            stage.runFor(Duration.ofSeconds(2));
+            hold(stage);
+
+            assertThat(ForecastTrial.predict(stage, new AssumedFailure(Set.of(first.name()), false)))
+                    .isInstanceOfSatisfying(
+                            Prediction.Failover.class,
+                            failover ->
+                                    assertThat(failover.lostBytes().orElse(0)).isPositive());
         });
     }
 

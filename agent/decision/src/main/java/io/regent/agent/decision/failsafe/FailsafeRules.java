@@ -90,7 +90,7 @@ public final class FailsafeRules {
      * agent does not know whether it has accepted one. It therefore stays out of the leader race for {@code ttl}, but
      * at least 20 seconds, unless it knows that no primary relies on a check accepted before the restart.
      */
-    private static boolean mustWaitAfterRestart(View view) {
+    public static boolean mustWaitAfterRestart(View view) {
         boolean alone =
                 FailsafeTopology.isListed(view) && view.cluster().failsafe().size() == 1;
         long agentUptime = view.now() - FailsafeMemory.firstCycleAt(view);

@@ -4,6 +4,7 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
+import io.regent.agent.decision.failsafe.FailsafeRules;
 import io.regent.agent.decision.members.MemberSelection;
 import io.regent.agent.decision.takeover.FailoverCheck;
 import io.regent.agent.view.BackgroundWork.Running;
@@ -72,6 +73,15 @@ public final class SlowCrashRecovery {
         return recoveries(view)
                 .filter(_ -> view.settings().failover().crashRecoveryTimeout().isPresent())
                 .map(recent -> (long) recent.beganAt().size());
+    }
+
+    /**
+     * For the member key: whether failsafe mode still keeps this member out of the leader race. A leader that gave up its crash recovery now would
+     * only have to begin it again. False if {@code crash_recovery_timeout} is not set, because nobody reads it then.
+     */
+    public static boolean cannotTakeOverYet(View view) {
+        return view.settings().failover().crashRecoveryTimeout().isPresent()
+                && FailsafeRules.mustWaitAfterRestart(view);
     }
 
     /** The crash recoveries within {@code crash_window}, including one that this HA cycle is the first to see; empty for none. */

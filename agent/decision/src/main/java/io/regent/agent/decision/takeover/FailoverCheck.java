@@ -105,6 +105,10 @@ public enum FailoverCheck {
                 && CrossSiteRestriction.permits(view, member)
                 && canHoldVip(view, member)
                 && !Fitness.isUnfit(view.cluster(), member)
+                && view.cluster()
+                        .member(member)
+                        .filter(key -> key.data().failsafeWait())
+                        .isEmpty()
                 && EarlyLeaseRelease.missingSlotCount(view).applyAsInt(member) == 0;
     }
 

@@ -124,7 +124,9 @@ public enum Kind {
     /** A firewall forgets the node's established replication connections. New ones work. */
     FORGET_CONNECTIONS(LineFaults::forgetConnections),
     /** Only small packets pass to and from the node: failsafe checks do, WAL and the DCS do not. */
-    DROP_LARGE_PACKETS(LineFaults::dropLargePackets);
+    DROP_LARGE_PACKETS(LineFaults::dropLargePackets),
+    /** A backend of a primary is killed, and crash recovery takes as long as the fault lasts. */
+    KILL_BACKEND(ServerFaults::killBackend);
 
     /** Lets it begin, and says how it is undone. */
     @FunctionalInterface
@@ -159,6 +161,7 @@ public enum Kind {
         kinds.remove(BUSY_CHECKPOINTER);
         kinds.remove(FORGET_CONNECTIONS);
         kinds.remove(DROP_LARGE_PACKETS);
+        kinds.remove(KILL_BACKEND);
         return kinds;
     }
 }

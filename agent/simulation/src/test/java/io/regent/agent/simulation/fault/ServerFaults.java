@@ -14,6 +14,16 @@ final class ServerFaults {
         return SimulatedScene.once(simulatedScene.node().server()::die);
     }
 
+    static Optional<Runnable> killBackend(SimulatedScene simulatedScene) {
+        Server server = simulatedScene.node().server();
+        return SimulatedScene.once(() -> {
+            if (server.runsAs(Role.PRIMARY)) {
+                server.tempo().nextRecoveryTakes(simulatedScene.lasting());
+                server.loseBackend();
+            }
+        });
+    }
+
     static Optional<Runnable> hang(SimulatedScene simulatedScene) {
         Server server = simulatedScene.node().server();
         return SimulatedScene.until(() -> server.hang(true), () -> server.hang(false));

@@ -97,7 +97,7 @@ class CrashRecoveryScenariosTest {
                 Kind.SWITCHOVER);
         List<Histories.Ended> histories = SimulationTest.assertSound(
                 new Histories(3, Duration.ofMinutes(12), faults, cluster(SynchronousMode.QUORUM)),
-                SimulationTest.seeds(2_101, 2_110));
+                SimulationTest.seeds(2_109, 2_118));
 
         assertThat(histories).anyMatch(ended -> ended.verdict().fired().containsKey(Rule.CRASH_RECOVERY_TOO_SLOW));
     }

@@ -22,6 +22,9 @@ public record NearbyCommits(
         List<Commit> excludedRemovals,
         Map<Long, String> removedObjects) {
 
+    /** What is said of a commit that removes files whose relations are unknown. */
+    public static final String UNNAMED_REMOVAL = "drops, truncates or rewrites a table or index";
+
     public NearbyCommits {
         next = List.copyOf(next);
         restoredRemovals = List.copyOf(restoredRemovals);
@@ -36,6 +39,8 @@ public record NearbyCommits(
 
     /** What a commit removes, in words; empty if it removes nothing. */
     public Optional<String> removal(Commit commit) {
-        return Optional.ofNullable(removedObjects.get(commit.xid())).or(() -> RemovedObjects.withoutNames(commit));
+        return Optional.ofNullable(removedObjects.get(commit.xid()))
+                .or(() -> Optional.of(commit.dropsDatabase() ? "drops a database" : UNNAMED_REMOVAL)
+                        .filter(_ -> commit.removesData()));
     }
 }

@@ -34,7 +34,6 @@ public final class TargetSearch {
     private final Map<String, Integer> limits = new HashMap<>();
 
     private final DatabaseDrops drops = new DatabaseDrops();
-    private final RemovedObjects removedObjects = new RemovedObjects();
     private Optional<Lsn> backupEnd;
     private Optional<RecoveryStop> stop = Optional.empty();
     private Optional<Commit> last = Optional.empty();
@@ -262,17 +261,6 @@ public final class TargetSearch {
     /** The commits on both sides of the stop; without a stop, the last commits in the WAL. */
     public NearbyCommits commits() {
         return new NearbyCommits(last, next, restoredRemovals, excludedRemovals, Map.of());
-    }
-
-    /** The same commits, with the names of what they remove. */
-    public NearbyCommits namedCommits(RemovedObjects.LiveNames live) {
-        return new NearbyCommits(
-                last, next, restoredRemovals, excludedRemovals, removedObjects.describe(commits(), live));
-    }
-
-    /** Collects the names for {@link #namedCommits}, from what the reader of the WAL passes to it. */
-    public RemovedObjects removedObjects() {
-        return removedObjects;
     }
 
     /** The highest shared-memory limits that the primary had before the stop. */

@@ -1,6 +1,5 @@
 package io.regent.agent.restore.tool;
 
-import io.regent.agent.restore.plan.RemovedObjects;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.sql.Sessions;
 import java.sql.SQLException;

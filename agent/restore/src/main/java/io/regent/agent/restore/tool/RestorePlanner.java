@@ -98,7 +98,7 @@ record RestorePlanner(
     }
 
     /** A search that has found its stop, with the base backup that it started from. */
-    private record Found(BaseBackup backup, TargetSearch search, int unarchived) {}
+    private record Found(BaseBackup backup, TargetSearch search, RemovedObjects removed, int unarchived) {}
 
     private Found find(RestoreTarget target, List<BaseBackup> usable, WalScan scan)
             throws IOException, InterruptedException, RestoreFailure {
@@ -107,11 +107,12 @@ record RestorePlanner(
         for (BaseBackup backup : usable.reversed()) {
             run.phase("reading the WAL after backup " + backup.name());
             var search = new TargetSearch(target, backup.start().lsn(), backup.end());
-            WalScan.End end = scan.read(backup.start().lsn(), searched, search);
+            var removed = new RemovedObjects();
+            WalScan.End end = scan.read(backup.start().lsn(), searched, search, removed);
             if (search.stopsTooEarly()) {
                 failureReason = Optional.of(tooEarlyMessage(request.target(), backup));
             } else if (search.stop().isPresent()) {
-                return new Found(backup, search, end.unarchived());
+                return new Found(backup, search, removed, end.unarchived());
             } else {
                 String reason = end.gapReason()
                         .map(fault -> fault + reachableTargetHint(backup, search))
@@ -214,8 +215,13 @@ record RestorePlanner(
                 backup.summary(),
                 new RestorePlan.PlannedWal(backup.start().lsn().bytesBehind(stop.lsn()), found.unarchived()),
                 stop,
-                search.namedCommits(new LocalCatalogNames(
-                        settings, !request.isStandalone() && earlierVersion().isEmpty())),
+                found.removed()
+                        .named(
+                                search.commits(),
+                                new LocalCatalogNames(
+                                        settings,
+                                        !request.isStandalone()
+                                                && earlierVersion().isEmpty())),
                 search.limits(),
                 search.createdTablespaces().stream()
                         .collect(Collectors.toMap(

@@ -1,6 +1,5 @@
 package io.regent.agent.restore.tool;
 
-import io.regent.agent.restore.plan.RemovedObjects;
 import io.regent.agent.restore.plan.TargetSearch;
 import io.regent.agent.restore.plan.WaldumpRecord;
 import io.regent.postgres.server.Program;
@@ -90,7 +89,7 @@ record WalDump(String program, Path scratch, int segmentBytes) {
      * Passes the records of the last run to the search. A record's description may contain user text
      * with line breaks, so a line counts only if it links to the previous record and lies within the valid WAL.
      */
-    void feed(TargetSearch search, Lsn reachedLsn) throws IOException {
+    void feed(TargetSearch search, RemovedObjects removed, Lsn reachedLsn) throws IOException {
         try (var records = records()) {
             for (String line = records.readLine(); line != null; line = records.readLine()) {
                 Optional<WaldumpRecord> parsed = WaldumpRecord.parse(line, search.lastRecordLsn())
@@ -100,10 +99,9 @@ record WalDump(String program, Path scratch, int segmentBytes) {
                 }
                 search.processRecord(parsed.get());
                 if (parsed.get() instanceof WaldumpRecord.Commit commit && commit.removesData()) {
-                    search.removedObjects().processCommit(commit, line, search.commits());
+                    removed.processCommit(commit, line, search.commits());
                 } else if (RemovedObjects.changesCatalog(line)) {
-                    new WalRecordReader(this)
-                            .passTo(search.removedObjects(), parsed.get().lsn());
+                    new WalRecordReader(this).passTo(removed, parsed.get().lsn());
                 }
             }
         }

@@ -1,6 +1,5 @@
 package io.regent.agent.restore.tool;
 
-import io.regent.agent.restore.plan.RemovedObjects;
 import io.regent.postgres.wal.Lsn;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -33,16 +33,16 @@ record WalScan(SegmentSearch.Sources sources, WalExtent extent, WalDump dump, Pr
      *
      * @param limit the WAL after this LSN has been searched already
      */
-    End read(Lsn from, Optional<Lsn> limit, TargetSearch search)
+    End read(Lsn from, Optional<Lsn> limit, TargetSearch search, RemovedObjects removed)
             throws IOException, InterruptedException, RestoreFailure {
         try (var prefetch = new WalPrefetch(sources.archive(), extent)) {
-            return scan(from, limit.map(extent::number).orElse(Long.MAX_VALUE), search, prefetch);
+            return scan(from, limit.map(extent::number).orElse(Long.MAX_VALUE), search, removed, prefetch);
         } finally {
             FileMoves.delete(dump.scratch());
         }
     }
 
-    private End scan(Lsn from, long limit, TargetSearch search, WalPrefetch prefetch)
+    private End scan(Lsn from, long limit, TargetSearch search, RemovedObjects removed, WalPrefetch prefetch)
             throws IOException, InterruptedException, RestoreFailure {
         long last = limit;
         Lsn reachedLsn = from;
@@ -61,7 +61,7 @@ record WalScan(SegmentSearch.Sources sources, WalExtent extent, WalDump dump, Pr
                 return new End(unarchived, endSearch(search, incomplete.orElse(segment), reachedLsn));
             }
             reachedLsn = read.get().validUpTo();
-            dump.feed(search, reachedLsn);
+            dump.feed(search, removed, reachedLsn);
             keepEndsOfAncestors(number);
             unarchived += searching && !segment.isArchived() ? 1 : 0;
             if (extent.endsAt(reachedLsn)) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
 import io.regent.agent.restore.plan.NearbyCommits;
-import io.regent.agent.restore.plan.RemovedObjects;
 import io.regent.agent.restore.plan.TargetSearch;
 import io.regent.postgres.PostgresVersions;
 import io.regent.postgres.RestoreTarget;
@@ -126,8 +125,9 @@ class RemovedObjectsTest {
         var start = new Lsn(segment * SEGMENT_BYTES);
         var dump = new WalDump(programs.resolve("pg_waldump").toString(), wal, SEGMENT_BYTES);
         var search = new TargetSearch(target, start, Optional.of(start));
-        dump.feed(search, dump.run(start, segment).validUpTo());
-        return search.namedCommits(LIVE);
+        var removed = new RemovedObjects();
+        dump.feed(search, removed, dump.run(start, segment).validUpTo());
+        return removed.named(search.commits(), LIVE);
     }
 
     /** Runs a program of the server, which refuses to run as root. */

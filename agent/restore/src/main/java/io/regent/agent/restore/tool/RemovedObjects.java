@@ -1,5 +1,6 @@
-package io.regent.agent.restore.plan;
+package io.regent.agent.restore.tool;
 
+import io.regent.agent.restore.plan.NearbyCommits;
 import io.regent.agent.restore.plan.WaldumpRecord.Commit;
 import java.nio.BufferOverflowException;
 import java.nio.BufferUnderflowException;
@@ -11,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -21,7 +23,7 @@ import java.util.stream.Stream;
  * Finds the names of what a commit has dropped, truncated or rewritten. The commit record lists only file numbers, and the catalogs of the running server
  * no longer have a dropped table. So the names come from the catalog rows in the WAL.
  */
-public final class RemovedObjects {
+final class RemovedObjects {
 
     /** The file numbers of the catalogs. A {@code VACUUM FULL} of a catalog changes its number, and its rows are not found afterwards. */
     private static final int PG_CLASS = 1259;
@@ -43,10 +45,9 @@ public final class RemovedObjects {
     private static final int MAX_LISTED = 3;
     private static final Pattern FILES = Pattern.compile("; rels: ([^;]*)");
     private static final Pattern FILE = Pattern.compile("(\\d+)/(\\d+)(?= |$)");
-    private static final String UNKNOWN = "drops, truncates or rewrites a table or index";
 
     /** The names of the databases and schemas that still exist. */
-    public interface LiveNames {
+    interface LiveNames {
         Optional<String> database(long oid);
 
         Optional<String> schema(String database, long oid);
@@ -83,7 +84,7 @@ public final class RemovedObjects {
     private final Map<Long, Removal> removals = new HashMap<>();
 
     /** Whether this line of {@code pg_waldump} describes a record that {@link #processCatalogRecord} needs. */
-    public static boolean changesCatalog(String line) {
+    static boolean changesCatalog(String line) {
         return line.contains("/" + PG_CLASS + " blk ")
                 || line.contains("/" + PG_DATABASE + " blk ")
                 || line.contains("/" + PG_NAMESPACE + " blk ");
@@ -94,7 +95,7 @@ public final class RemovedObjects {
      *
      * @param magic the number at the start of a WAL page
      */
-    public void processCatalogRecord(int magic, ByteBuffer bytes) {
+    void processCatalogRecord(int magic, ByteBuffer bytes) {
         try {
             BinaryWalRecord record = BinaryWalRecord.of(magic, bytes);
             rows.replay(record).ifPresent(change -> process(record, change));
@@ -107,7 +108,7 @@ public final class RemovedObjects {
     }
 
     /** Notes that a record was unreadable, so that the known rows may be outdated. */
-    public void forgetCatalogRows() {
+    void forgetCatalogRows() {
         rows = new CatalogRows();
     }
 
@@ -142,7 +143,7 @@ public final class RemovedObjects {
      * @param line its line of {@code pg_waldump}
      * @param listed the commits whose names may still be needed
      */
-    public void processCommit(Commit commit, String line, NearbyCommits listed) {
+    void processCommit(Commit commit, String line, NearbyCommits listed) {
         List<Id> files = FILES.matcher(line)
                 .results()
                 .limit(1)
@@ -162,8 +163,8 @@ public final class RemovedObjects {
         removals.keySet().retainAll(needed);
     }
 
-    /** What each of these commits has removed, by transaction ID, as far as that is known. */
-    public Map<Long, String> describe(NearbyCommits commits, LiveNames live) {
+    /** The same commits with the names of what they have removed, as far as those are known. */
+    NearbyCommits named(NearbyCommits commits, LiveNames live) {
         var texts = new TreeMap<Long, String>();
         commits.removals()
                 .forEach(commit -> (commit.dropsDatabase()
@@ -172,7 +173,8 @@ public final class RemovedObjects {
                                 : Optional.ofNullable(removals.get(commit.xid()))
                                         .map(removal -> describe(removal, live)))
                         .ifPresent(text -> texts.put(commit.xid(), text.replaceAll("\\p{Cntrl}", "?"))));
-        return texts;
+        return new NearbyCommits(
+                commits.last(), commits.next(), commits.restoredRemovals(), commits.excludedRemovals(), texts);
     }
 
     private String describe(Removal removal, LiveNames live) {
@@ -198,24 +200,20 @@ public final class RemovedObjects {
         String more = relations.size() > MAX_LISTED ? " and %d more".formatted(relations.size() - MAX_LISTED) : "";
         return "%s%s in database %s"
                 .formatted(
-                        relations.isEmpty() ? UNKNOWN : named.collect(Collectors.joining(", ")) + more,
+                        relations.isEmpty()
+                                ? NearbyCommits.UNNAMED_REMOVAL
+                                : named.collect(Collectors.joining(", ")) + more,
                         relations.isEmpty() || removal.isComplete() ? "" : " and possibly others",
                         liveDatabase
                                 .or(() -> droppedName(0, removal.database()))
                                 .orElse("with OID " + removal.database()));
     }
 
-    /** The text for a commit of whose objects nothing is known; empty if it removes nothing. */
-    static Optional<String> withoutNames(Commit commit) {
-        return Optional.of(commit.dropsDatabase() ? "drops a database" : UNKNOWN)
-                .filter(_ -> commit.removesData());
-    }
-
     private Optional<String> droppedName(long database, long oid) {
         return Optional.ofNullable(droppedNames.get(new Id(database, oid)));
     }
 
-    private static <K, V> void remember(LinkedHashMap<K, V> map, K key, V value) {
+    private static <K, V> void remember(SequencedMap<K, V> map, K key, V value) {
         map.putLast(key, value);
         if (map.size() > MAX_REMEMBERED) {
             map.pollFirstEntry();

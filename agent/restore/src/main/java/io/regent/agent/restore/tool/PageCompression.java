@@ -1,4 +1,4 @@
-package io.regent.agent.restore.plan;
+package io.regent.agent.restore.tool;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;

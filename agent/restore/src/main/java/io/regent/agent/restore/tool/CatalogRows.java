@@ -1,7 +1,7 @@
-package io.regent.agent.restore.plan;
+package io.regent.agent.restore.tool;
 
-import io.regent.agent.restore.plan.BinaryWalRecord.Block;
-import io.regent.agent.restore.plan.BinaryWalRecord.Page;
+import io.regent.agent.restore.tool.BinaryWalRecord.Block;
+import io.regent.agent.restore.tool.BinaryWalRecord.Page;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.HashMap;

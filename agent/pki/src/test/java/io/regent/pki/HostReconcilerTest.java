@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.Spec;
 import io.regent.dcs.CertificateStatus;
+import io.regent.dcs.CertifiedHost;
 import io.regent.dcs.ClusterKey;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -168,6 +169,14 @@ class HostReconcilerTest {
                                 .map(host -> new CertificateStatus.Host(host.name(), host.expires(), host.failure()))
                                 .toList(),
                         Optional.empty()));
+        assertThat(CertifiedHost.in(hosts.key.cluster()))
+                .isNotEmpty()
+                .isEqualTo(state.hosts().stream()
+                        .map(host -> new CertifiedHost(
+                                host.name(),
+                                host.applicant().witness(),
+                                host.applicant().addresses()))
+                        .toList());
     }
 
     private CertificateStatus status() {

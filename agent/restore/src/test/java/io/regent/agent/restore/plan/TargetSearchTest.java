@@ -9,6 +9,7 @@ import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -220,6 +221,34 @@ class TargetSearchTest {
 
         assertThat(search("latest").commits().restoredRemovals()).containsExactly(drop);
         assertThat(search("xid:701").commits().excludedRemovals()).containsExactly(drop);
+    }
+
+    @Test
+    void the_names_of_removed_objects_survive_in_the_stored_plan_and_older_plans_have_none() {
+        TargetSearch search = search("latest");
+        NearbyCommits unnamed = search.commits();
+        Commit drop = unnamed.restoredRemovals().getFirst();
+        var fields = new HashMap<>(new RestorePlan(
+                        new RestoreTarget.Latest(),
+                        Timeline.FIRST,
+                        Timeline.FIRST,
+                        new RestorePlan.Base("tool", "backup", Optional.empty(), OptionalLong.empty()),
+                        new RestorePlan.PlannedWal(1, 0),
+                        search.stop().orElseThrow(),
+                        new NearbyCommits(
+                                unnamed.last(),
+                                List.of(),
+                                List.of(drop),
+                                List.of(),
+                                Map.of(704L, "drops table orders in database shop")),
+                        Map.of(),
+                        Map.of(),
+                        Optional.empty())
+                .fields());
+
+        assertThat(RestorePlan.of(fields).commits().removal(drop)).contains("drops table orders in database shop");
+        fields.remove("removed.704");
+        assertThat(RestorePlan.of(fields).commits().removal(drop)).contains(NearbyCommits.UNNAMED_REMOVAL);
     }
 
     @Test

@@ -30,7 +30,7 @@ class DocumentsTest {
 
     /** A command in a paragraph, or on a line of its own: up to a comment, or to what the shell does with the rest. */
     private static final Pattern COMMAND =
-            Pattern.compile("(?m)(?:`|^ {4,}(?:[^`\\n]* )?)(?:bin/)?regentctl ([^`\\n#|>;&]+)");
+            Pattern.compile("(?m)(?:`|^ *\\w+# |^ {4,}(?:[^`\\n]* )?)(?:bin/)?regentctl ([^`\\n#|>;&]+)");
 
     /** {@code -c FILE}, {@code 'two words'} */
     private static final Pattern WORD = Pattern.compile("'([^']*)'|([^'\\s]+)");

@@ -9,16 +9,23 @@ import java.util.Locale;
  */
 enum FixedLifecycle {
     DEFAULT,
-    ADOPTED;
+    ADOPTED,
+    /** Compares the outputs that the manual shows, and has none of the tasks. */
+    MANUAL;
 
     LifecycleRun.Origin origin() {
         return switch (this) {
             case DEFAULT -> new LifecycleRun.Origin(false, LifecycleRun.NEW_VERSION);
             case ADOPTED -> new LifecycleRun.Origin(true, LifecycleRun.OLD_VERSION);
+            case MANUAL -> new LifecycleRun.Origin(false, LifecycleRun.OLD_VERSION);
         };
     }
 
     void live(LifecycleRun lifecycle) throws Exception {
+        if (this == MANUAL) {
+            new ManualPages(lifecycle).follow();
+            return;
+        }
         lifecycle.performTasks(tasks());
         if (this == ADOPTED) {
             Leaving.returnToPlainPostgresql(lifecycle);
@@ -60,6 +67,7 @@ enum FixedLifecycle {
                         Task.ROLLBACK,
                         Task.UPGRADE,
                         Task.POWER_CUT);
+            case MANUAL -> List.of();
         };
     }
 

@@ -4,8 +4,11 @@ import io.regent.it.harness.Shell;
 import io.regent.it.harness.SystemdHost;
 import io.regent.it.harness.Workspace;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
 
 /** Provides the hosts of one lifecycle test. All of them mount one directory, as they would from an NFS server. They are destroyed with the workspace. */
 final class Lab {
@@ -15,7 +18,7 @@ final class Lab {
     private final Path system;
     private final Workspace workspace;
     private final Transcript transcript;
-    private int hosts;
+    private final Map<String, Host> hosts = new HashMap<>();
     private int sites;
     private int lastAddress = 10;
 
@@ -68,21 +71,35 @@ final class Lab {
 
     /** Boots hosts with the packages installed, and nothing set up. */
     List<Host> newHosts(int site, int count) {
-        List<Host> newHosts = Stream.generate(() -> newHost(site)).limit(count).toList();
+        return newHosts(
+                site,
+                IntStream.rangeClosed(1, count)
+                        .mapToObj(n -> "db" + (hosts.size() + n))
+                        .toList());
+    }
+
+    List<Host> newHosts(int site, List<String> names) {
+        List<Host> newHosts = names.stream().map(name -> newHost(site, name)).toList();
         newHosts.parallelStream().forEach(Host::boot);
         return newHosts;
     }
 
-    private Host newHost(int site) {
-        String name = "db" + ++hosts;
+    Host host(String name) {
+        return Objects.requireNonNull(hosts.get(name), name);
+    }
+
+    private Host newHost(int site, String name) {
         var machine = SystemdHost.of(
                 system,
                 List.of(
                         "--machine=" + name,
                         "--network-bridge=" + Network.BRIDGE,
                         "--capability=CAP_IPC_LOCK",
-                        "--bind=" + shared() + ":" + SHARED),
+                        "--bind=" + shared() + ":" + SHARED,
+                        "--bind=" + shared() + ":/mnt"),
                 workspace.log(name));
-        return workspace.closeAtEnd(new Host(name, site, newAddress(site), machine, this));
+        Host host = workspace.closeAtEnd(new Host(name, site, newAddress(site), machine, this));
+        hosts.put(name, host);
+        return host;
     }
 }

@@ -9,8 +9,11 @@ final class Repairs {
 
     /** The primary removes WAL that a stopped standby needs, as when its slot is dropped or invalidated. */
     static void loseWal(LifecycleRun lifecycle) {
+        loseWal(lifecycle, lifecycle.randomElement(lifecycle.cluster().standbys()));
+    }
+
+    static void loseWal(LifecycleRun lifecycle, Host standby) {
         Host primary = lifecycle.cluster().primary();
-        Host standby = lifecycle.randomElement(lifecycle.cluster().standbys());
         standby.runRecorded("systemctl stop regent");
         String needed = primary.query("SELECT pg_walfile_name(pg_current_wal_lsn())");
         WaitFor.until("the primary to remove " + needed, WaitFor.WAIT_LIMIT, () -> {

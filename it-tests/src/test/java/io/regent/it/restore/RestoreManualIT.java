@@ -147,8 +147,8 @@ class RestoreManualIT {
         String page = Files.readString(Distribution.top().resolve("docs/restore.md"));
         return new ArrayDeque<>(page.substring(page.indexOf("## The steps"), page.indexOf("## When something"))
                 .lines()
-                .filter(line -> line.matches(" {7}\\S.*"))
-                .map(String::strip)
+                .filter(line -> line.matches("( {7}| {3}db1# )\\S.*"))
+                .map(line -> line.replace("db1# ", "").strip())
                 .toList());
     }
 

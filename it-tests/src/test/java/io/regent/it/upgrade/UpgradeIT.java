@@ -43,8 +43,9 @@ class UpgradeIT {
         String page = Files.readString(Distribution.top().resolve("docs/upgrade.md"));
         List<String> steps = page.replaceFirst("(?s).*?\n## Major version upgrade\n(.*?)\n#.*", "$1")
                 .lines()
-                .filter(line -> line.matches(" {4,}regentctl .*"))
-                .map(line -> line.strip().replace(" main", " " + members.scope()))
+                .filter(line -> line.startsWith("db1# "))
+                .map(line ->
+                        line.replace("db1# ", "").replace("--to 17", "--to 18").replace(" main", " " + members.scope()))
                 .toList();
         assertThat(steps).map(line -> line.split(" ", -1)[2]).containsSubsequence("plan", "rehearse", "run", "finish");
 

@@ -87,7 +87,7 @@ class HostChecksTest {
         assertThat(faults("", Optional.empty()))
                 .singleElement()
                 .asString()
-                .startsWith("postgresql.bin_dir: not set, PATH is searched");
+                .startsWith("postgresql.bin_dir: not set, and PATH lacks a program. Set it to a directory");
     }
 
     @Test

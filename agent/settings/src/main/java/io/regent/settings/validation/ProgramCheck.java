@@ -64,9 +64,11 @@ public final class ProgramCheck {
         if (missing.isEmpty()) {
             return Optional.empty();
         }
-        String where = local.binDir().map(Path::toString).orElse("not set, PATH is searched");
-        return Optional.of("%s is not allowed, it must be a directory with the executable programs %s; missing: %s"
-                .formatted(where, String.join(", ", programs), String.join(", ", missing)));
+        String problem = local.binDir()
+                .map(directory -> directory + " is not allowed, it must be")
+                .orElse("not set, and PATH lacks a program. Set it to");
+        return Optional.of("%s a directory with the executable programs %s; missing: %s"
+                .formatted(problem, String.join(", ", programs), String.join(", ", missing)));
     }
 
     /** The program that would be run. */

@@ -59,7 +59,7 @@ class ExplainTest {
 
         assertThat(outcome.output())
                 .startsWith("pg-1 lost the leader lease at ")
-                .contains("Open problems (regentctl list has the next steps):\n  Writes are blocked (no_leader)")
+                .contains("Open problems (regentctl doctor has the next steps):\n  Writes are blocked (no_leader)")
                 .contains("""
                         Now:
                           pg-1: no action. I am (pg-1), the leader with the lock

@@ -51,7 +51,7 @@ public final class ExplanationText {
         return problems.stream()
                         .limit(MAX_PROBLEMS)
                         .map(problem -> "  %s\n".formatted(ClusterText.onOneLine(problem.cause())))
-                        .collect(Collectors.joining("", "Open problems (regentctl list has the next steps):\n", ""))
+                        .collect(Collectors.joining("", "Open problems (regentctl doctor has the next steps):\n", ""))
                 + (problems.size() > MAX_PROBLEMS ? "  and %d more\n".formatted(problems.size() - MAX_PROBLEMS) : "");
     }
 

@@ -187,7 +187,8 @@ public enum Rule {
     REWIND_REMOTE("D-104", "running pg_rewind from the remote primary"),
     REWIND_LATER("D-104", "pg_rewind waits for the first checkpoint of {leader} after its promotion"),
     CLONE_DIVERGED("D-105", "my WAL diverged from the leader's, reinitializing this member"),
-    FETCH_WAL("D-105", "my upstream has removed WAL that I need, fetching it from the backup repository"),
+    FETCH_WAL(
+            "D-105", "my upstream has removed WAL that I need, fetching it from the backup repository if there is one"),
     CANCEL_FETCH(
             "D-105",
             "no longer fetching WAL from the backup repository, because the leader or the cluster's mode has changed"),

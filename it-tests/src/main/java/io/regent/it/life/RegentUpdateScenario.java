@@ -83,7 +83,8 @@ final class RegentUpdateScenario {
         lifecycle.checks.standbysStream();
         lifecycle.checks.checkAcknowledgedRows();
         cluster.hosts().forEach(Checks::amcheck);
-        lifecycle.checks.doctorReports("no-backup");
+        // An update leaves self-repair off, because it can delete data.
+        lifecycle.checks.doctorReports("no-backup", "self-repair-off");
     }
 
     private void addApiUser(Host primary) {

@@ -196,6 +196,14 @@ class FoundHistoriesTest {
                 CHANGE_TTL the leader (pg-2) after PT4M7.185147035S for PT2.898704671S""");
     }
 
+    @Test
+    void a_primary_that_loses_a_backend_during_its_shutdown_stays_down() {
+        assertSound(FreshSettings.PATRONI, 462567845, """
+                SWITCHOVER the leader (pg-3) after PT6M10.151184527S for PT6.496484709S
+                SLOW_STOP_WALSENDER the leader (pg-2) after PT6M11.39630114S for PT1M30.137368597S
+                KILL_BACKEND the leader (pg-2) after PT6M14.2404838S for PT3.661639637S""");
+    }
+
     private static void assertSound(long seed, String faults) {
         assertSound(Wiring.whole(), seed, faults);
     }

@@ -363,11 +363,14 @@ public final class Server {
         end();
     }
 
-    /** A backend is killed. The postmaster ends all other processes, and runs crash recovery by itself. */
+    /** A backend is killed. The postmaster ends all other processes, and runs crash recovery by itself. After a stop request, it exits instead. */
     public void loseBackend() {
+        boolean isStopping = shuttingDown || stopped == incarnation;
         die();
-        launch(role, upstream);
-        reinitializing = true;
+        if (!isStopping) {
+            launch(role, upstream);
+            reinitializing = true;
+        }
     }
 
     /** Whether the postmaster's present start follows the loss of a backend. */

@@ -59,17 +59,22 @@ class QuorumCommitIT {
     }
 
     @Test
-    void a_slow_crash_recovery_after_a_killed_backend_ends_in_a_failover() throws Exception {
+    void a_slow_crash_recovery_after_a_killed_backend_is_reported_and_ends_in_a_failover() throws Exception {
         var cluster = clusters.shared(3);
         awaitQuorum(cluster);
         Node former = cluster.awaitLeader();
-        cluster.configure("{\"regent\":{\"crash_recovery_timeout\":2}}");
         int logged = former.logText().length();
         var stopped = new ArrayList<Pid>();
 
         try (var writer = Writer.start(cluster.nodes())) {
             writer.awaitProgress();
             killBackendAndStopRecovery(former, stopped);
+            WaitFor.until(
+                    "the report of blocked writes",
+                    WAIT_LIMIT,
+                    () -> Rest.get(former.url("/patroni")).body().contains("PostgreSQL is down (crash recovery)"));
+            Rest.patch(former.url("/config"), "{\"regent\":{\"crash_recovery_timeout\":2}}")
+                    .orFail();
             Node leader = cluster.awaitLeaderOtherThan(former);
             writer.awaitProgress();
             cluster.awaitSettled();

@@ -33,7 +33,7 @@ public final class RowsOfCrashRecovery {
     /** A backend was killed as long ago as {@code crash_recovery_timeout} allows, and both quorum standbys have replayed all WAL. */
     public static Views slowRecovery(Views views) {
         return recoveringFor(views, 2000)
-                .with(reinitializing())
+                .reinitializing()
                 .with(with -> with.crashRecoveryTimeout = Optional.of(Duration.ofSeconds(2)))
                 .synchronous(new SynchronousSettings(SynchronousMode.QUORUM, false, 1, -1))
                 .promising("pg-2", 1, "pg-1", "pg-3")
@@ -83,11 +83,6 @@ public final class RowsOfCrashRecovery {
         long since = Views.NOW - Duration.ofMillis(millis).toNanos();
         return views.remembering(
                 past -> past.crashRecoveries = Optional.of(new CrashRecoveries(List.of(since), Optional.of(since))));
-    }
-
-    private static PostgresState reinitializing() {
-        var server = (PostgresState.Unresponsive) Servers.unresponsive(Views.SYSTEM, Role.PRIMARY, false);
-        return server.asReinitializing();
     }
 
     private static PeerAnswer standby(String received, String replayed) {

@@ -146,6 +146,12 @@ public final class Views {
         return with(Servers.unresponsive(SYSTEM, lastKnown, false));
     }
 
+    /** A primary whose postmaster runs crash recovery by itself, after it has lost a backend. */
+    public Views reinitializing() {
+        var server = (PostgresState.Unresponsive) Servers.unresponsive(SYSTEM, Role.PRIMARY, false);
+        return with(server.asReinitializing());
+    }
+
     /** A server that runs in this role, and refuses the login of its agent. */
     public Views refusingLogin(Role role) {
         var server = (PostgresState.Unresponsive) Servers.unresponsive(SYSTEM, role, false);

@@ -204,6 +204,25 @@ class FoundHistoriesTest {
                 KILL_BACKEND the leader (pg-2) after PT6M14.2404838S for PT3.661639637S""");
     }
 
+    @Test
+    void a_long_crash_recovery_after_a_killed_backend_is_reported() {
+        assertSound(FreshSettings.PATRONI, 976522585, """
+                STORE_ERRORS the leader (pg-3) after PT1M28.591159029S for PT12.321781544S
+                STORE_ERRORS the leader (pg-1) after PT1M52.665488686S for PT27.073938055S
+                SCHEDULED_SWITCHOVER the leader (pg-1) after PT4M5.833398937S for PT3.977582821S
+                SLOW_STOP_WALSENDER the leader (pg-2) after PT5M33.86180398S for PT30.378078856S
+                SWITCHOVER the leader (pg-2) after PT5M44.270033287S for PT1M19.49206736S
+                STOP_AGENT_PROCESS pg-3 (pg-2) after PT6M3.016064973S for PT1M11.733088375S
+                KILL_BACKEND pg-2 (pg-1) after PT6M30.081099231S for PT55.731677329S""");
+        assertSound(FreshSettings.PATRONI, 102812426, """
+                STOP_AGENT pg-1 (pg-2) after PT1M35.407584881S for PT1M9.258846516S
+                RESTART_SERVER pg-3 (pg-2) after PT1M37.534106984S for PT31.79795222S
+                SCHEDULED_SWITCHOVER pg-2 (pg-3) after PT6M25.386999281S for PT27.420611728S
+                STORE_ERRORS pg-2 (pg-1) after PT7M18.48608771S for PT33.605448872S
+                LOSE_SITE pg-1 (pg-3) after PT7M19.468233598S for PT14.527372202S
+                KILL_BACKEND the leader (pg-2) after PT7M23.357018019S for PT1M8.715709739S""");
+    }
+
     private static void assertSound(long seed, String faults) {
         assertSound(Wiring.whole(), seed, faults);
     }

@@ -183,6 +183,9 @@ public final class BlockedWrites {
         if (view.postgres() instanceof PostgresState.Unresponsive server && server.toldToStop()) {
             return Optional.of(WritesBlocked.stopped(view.me(), MemberState.STOPPING.text()));
         }
+        if (view.postgres() instanceof PostgresState.Unresponsive server && server.reinitializing()) {
+            return Optional.of(WritesBlocked.stopped(view.me(), "crash recovery"));
+        }
         ServerHealth health = view.vitals();
         int failureThreshold = view.postgres() instanceof PostgresState.Unresponsive ? 1 : FAILED_CONNECTIONS;
         return health.postmasterHungFor().isPresent() || health.failedConnections() >= failureThreshold

@@ -43,6 +43,13 @@ class BlockedWritesTest {
     }
 
     @Test
+    void a_crash_recovery_after_a_killed_backend_blocks_writes() {
+        assertThat(BlockedWrites.faultOfLeader(leader().reinitializing().view()).map(WritesBlocked::message))
+                .contains(
+                        "Writes are blocked (primary_stopped): pg-2 holds the leader lease, but PostgreSQL is down (crash recovery)");
+    }
+
+    @Test
     void a_server_that_crashed_without_room_for_a_wal_segment_has_a_full_disk() {
         Views crashed = leader().stopped(ControlData.State.IN_PRODUCTION);
 

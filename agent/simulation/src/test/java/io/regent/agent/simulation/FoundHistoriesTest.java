@@ -223,6 +223,21 @@ class FoundHistoriesTest {
                 KILL_BACKEND the leader (pg-2) after PT7M23.357018019S for PT1M8.715709739S""");
     }
 
+    @Test
+    void a_synchronous_standby_is_released_before_it_is_reinitialized() {
+        assertSound(FreshSettings.DEFAULT, 162762702, """
+                CHANGE_SYNC pg-2 (pg-3) after PT2M18.120263383S for PT2.353740695S
+                REINITIALIZE pg-3 (pg-2) after PT2M59.164848514S for PT36.319819697S""");
+    }
+
+    @Test
+    void a_standby_waits_for_a_better_candidate_by_a_ttl_that_the_former_leader_never_read() {
+        assertSound(FreshSettings.PATRONI, 394467593, """
+                MINORITY_STORE the leader (pg-2) after PT6M19.777197012S for PT30.615646571S
+                CHANGE_TTL pg-1 (pg-3) after PT7M36.200176613S for PT23.018787626S
+                DROP_LARGE_PACKETS the leader (pg-1) after PT7M58.191151813S for PT1M29.647521137S""");
+    }
+
     private static void assertSound(long seed, String faults) {
         assertSound(Wiring.whole(), seed, faults);
     }

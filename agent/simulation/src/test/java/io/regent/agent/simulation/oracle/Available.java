@@ -88,7 +88,7 @@ final class Available implements Oracle {
         }
         extend(world, holder);
         allowForReconnect(world, holder);
-        allowForPreferredMember(world, standby.orElseThrow(), holder.timing());
+        allowForPreferredMember(world, standby.orElseThrow());
         return left.isNegative()
                 ? Optional.of("O12: no writes for %d s although %s could take over; the last leader %s has %s"
                         .formatted(
@@ -168,8 +168,8 @@ final class Available implements Oracle {
         }
     }
 
-    /** A member that has more WAL, is fitter, has the stabler link to the DCS, is in the last leader's site, or is the requested candidate, is waited for once, although it cannot acquire the vacant lease. */
-    private void allowForPreferredMember(World world, SimulatedNode standby, LeaseTiming timing) {
+    /** A member that has more WAL, is fitter, has the stabler link to the DCS, is in the last leader's site, or is the requested candidate, is waited for once, although it cannot acquire the vacant lease. The wait follows the configured ttl, which the last leader may never have read. */
+    private void allowForPreferredMember(World world, SimulatedNode standby) {
         if (waitedForPreferred || world.leader().isPresent()) {
             return;
         }
@@ -188,7 +188,7 @@ final class Available implements Oracle {
                                         && !site.equals(standby.file().site())))
                 || Fitness.isUnfit(faults.cluster(world), standby.name());
         if (waitedForPreferred) {
-            allow(failover(timing.atLeastNormalLease()));
+            allow(failover(world.settings().orElseThrow().timing().atLeastNormalLease()));
         }
     }
 

@@ -106,17 +106,18 @@ final class EnoughCopies implements Oracle {
                 && node.server().runsAs(Role.STANDBY)
                 && world.network().connectsToPostgres(leader.name(), node.name())
                 && !tags.nosync()
-                && !isRestarted(world, node)
+                && !isAboutToStop(world, node)
                 && !tags.nostream()
                 && wanted.orElseThrow()
                         .crossSite()
                         .allows(leader.file().site(), node.file().site());
     }
 
-    /** The leader releases a synchronous standby before its planned restart. */
-    private static boolean isRestarted(World world, SimulatedNode node) {
+    /** The leader releases a synchronous standby before it is restarted or reinitialized. */
+    private static boolean isAboutToStop(World world, SimulatedNode node) {
         long expired = world.now() - node.timing().atLeastNormalLease().ttl().toNanos();
-        return node.restartAskedAt() > Math.max(expired, node.server().startedAt());
+        long askedAt = Math.max(node.restartAskedAt(), node.reinitializeAskedAt());
+        return askedAt > Math.max(expired, node.server().startedAt());
     }
 
     /** A standby cannot stream if it has diverged, if its WAL is gone, or if the running primary accepts no connections. */

@@ -329,6 +329,8 @@ public final class SimulatedAgent {
         world.chronicle().note(node.name(), "asked for " + wanted);
         if (wanted instanceof OperatorRequest.Restart) {
             node.askedToRestart();
+        } else if (wanted instanceof OperatorRequest.Reinitialize) {
+            node.askedToReinitialize();
         }
         agent.ifPresent(running -> {
             running.requests().submit(wanted);

@@ -57,6 +57,7 @@ public final class SimulatedNode {
     private int agents;
     private int resets;
     private long restartAskedAt = Long.MIN_VALUE / 2;
+    private long reinitializeAskedAt = Long.MIN_VALUE / 2;
     private long uncleanStartAt = Long.MIN_VALUE / 2;
     private long lateConsentUntil;
     private long busyUntil;
@@ -286,6 +287,15 @@ public final class SimulatedNode {
     /** When an operator last asked for a restart of its server, in virtual nanoseconds. */
     public long restartAskedAt() {
         return restartAskedAt;
+    }
+
+    void askedToReinitialize() {
+        reinitializeAskedAt = world.now();
+    }
+
+    /** When an operator last asked to reinitialize it, in virtual nanoseconds. */
+    public long reinitializeAskedAt() {
+        return reinitializeAskedAt;
     }
 
     /** Crash recovery in single-user mode, or an operator's hook, begins and takes so long. */

@@ -4,6 +4,8 @@ import io.regent.it.bench.BusyResults.Measure;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Pid;
 import io.regent.it.harness.ProcessCluster;
+import io.regent.it.harness.Rest;
+import io.regent.it.harness.WaitFor;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
@@ -39,11 +41,22 @@ final class BusyThroughput {
             }
         } finally {
             agents.stream().filter(Pid::alive).forEach(pid -> pid.send(Pid.Signal.CONT));
-            cluster.awaitLeader(primary);
+            awaitLease(primary);
             cluster.resume();
         }
         cluster.awaitSettled();
         BusyDatabase.checkpoint(cluster);
         results.add(Measure.THROUGHPUT, Pgbench.transactionsPerSecond(primary, RUN));
+    }
+
+    /** The lease expires while the agents are frozen, and a primary without it is fenced as soon as the pause ends. */
+    private static void awaitLease(Node primary) {
+        WaitFor.until(
+                "the primary to hold its lease again",
+                WaitFor.WAIT_LIMIT,
+                () -> Rest.get(primary.url("/metrics"))
+                        .body()
+                        .lines()
+                        .anyMatch(line -> line.startsWith("regent_leader{") && line.endsWith("} 1")));
     }
 }

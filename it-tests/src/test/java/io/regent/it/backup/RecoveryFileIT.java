@@ -268,6 +268,7 @@ class RecoveryFileIT {
         String target = primary.query("SELECT now()").getFirst();
         execute(primary, "DELETE FROM orders");
         archiveNow(primary);
+        aMoveKeepsTheOldFile(primary, copy);
         String ca = Files.readString(primary.path("secrets/backup.ca"));
         wipe(primary);
 
@@ -277,6 +278,17 @@ class RecoveryFileIT {
         assertThat(clone.query(ROWS)).containsExactly("1,2,3");
         assertThat(location).isNotEmptyDirectory();
         assertThat(clone.path("secrets/backup.ca")).hasContent(ca);
+    }
+
+    private void aMoveKeepsTheOldFile(SetupHost member, Path copy) throws IOException {
+        Path repository = Archiving.folder(clusters.workspace().path("moved"));
+        String id = Files.readAllLines(copy).getLast().replace("id=", "");
+
+        member.ctl("backup", "setup", "--repository", repository.toString(), "--force")
+                .orFail();
+
+        assertThat(member.path(RECOVERY_FILE)).content().contains("repository=" + repository);
+        assertThat(member.path(RECOVERY_FILE + ".old-" + id)).hasSameTextualContentAs(copy);
     }
 
     private Path saveRecoveryFile(SetupHost member) throws IOException {

@@ -3,12 +3,18 @@ package io.regent.postgres.archive;
 import io.regent.postgres.BackupRepository;
 import io.regent.postgres.BackupSecrets;
 import io.regent.postgres.PgBackRestOptions;
+import io.regent.postgres.directory.AtomicFile;
+import io.regent.postgres.directory.FileMoves;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -125,6 +131,38 @@ public record RecoveryFile(
                 .orElseThrow(() -> new IllegalArgumentException("it lacks the line %s=".formatted(name)));
     }
 
+    /**
+     * Replaces the file. One that describes another repository is first copied to {@code FILE.old-ID}, because the
+     * backups there still exist, and no other file of the member has their location and key.
+     */
+    public void writeTo(Path file) throws IOException {
+        byte[] present = Files.isReadable(file) ? Files.readAllBytes(file) : new byte[0];
+        Optional<RecoveryFile> old =
+                parseIfValid(present).filter(other -> !other.location().equals(location()));
+        if (old.isPresent()) {
+            Path kept =
+                    file.resolveSibling(file.getFileName() + ".old-" + old.get().id());
+            AtomicFile.write(kept, present, false);
+            FileMoves.syncParent(kept);
+        }
+        AtomicFile.write(file, text(), false);
+    }
+
+    private static Optional<RecoveryFile> parseIfValid(byte[] content) {
+        try {
+            return Optional.of(parse(new String(content, StandardCharsets.UTF_8)));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    /** The options that say where the repository is. The path of the CA file is left out, because the recovery file contains the CA itself. */
+    private List<String> location() {
+        return repository.options().stream()
+                .filter(option -> !option.startsWith("--repo1-storage-ca-file="))
+                .toList();
+    }
+
     public String text() {
         return """
                 # Regent's recovery file. It contains secrets: keep a copy in a safe place outside the cluster.
@@ -154,14 +192,11 @@ public record RecoveryFile(
 
     /**
      * A short hash of the content, by which an outdated copy of the file is recognized. The ID is not secret, so only
-     * one byte of each secret's hash goes into it, which is too little to confirm a guessed secret. The path of the CA
-     * file is left out, because the recovery file contains the CA itself.
+     * one byte of each secret's hash goes into it, which is too little to confirm a guessed secret.
      */
     public String id() {
         var content = new StringBuilder(clusterLines() + options.cipherOptions() + options.lines());
-        repository.options().stream()
-                .filter(option -> !option.startsWith("--repo1-storage-ca-file="))
-                .forEach(content::append);
+        location().forEach(content::append);
         secrets.values().values().forEach(secret -> content.append(sha256(secret), 0, 2));
         String hash = sha256(content.toString());
         return hash.substring(0, 4) + "-" + hash.substring(4, 8) + "-" + hash.substring(8, 12);

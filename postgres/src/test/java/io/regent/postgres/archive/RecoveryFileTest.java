@@ -6,9 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.regent.postgres.BackupRepository;
 import io.regent.postgres.BackupSecrets;
 import io.regent.postgres.PgBackRestOptions;
+import io.regent.postgres.directory.FileMoves;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -86,6 +92,34 @@ class RecoveryFileTest {
         String id = RecoveryFile.parse(FIRST_FORMAT.replace(before, after)).id();
 
         assertThat(!id.equals(file.id())).isEqualTo(isOutdated);
+    }
+
+    @Test
+    void the_file_of_another_repository_is_kept(@TempDir Path secrets) throws IOException {
+        Path path = secrets.resolve(RecoveryFile.NAME);
+        Path kept = secrets.resolve("backup.recovery.old-3910-a33b-7d50");
+        RecoveryFile moved =
+                RecoveryFile.parse(FIRST_FORMAT.replace("acme", "other").replace("hush=", "word"));
+
+        file.writeTo(path);
+        moved.writeTo(path);
+        moved.writeTo(path);
+
+        assertThat(FileMoves.entries(secrets)).containsExactly(path, kept);
+        assertThat(path).hasContent(moved.text());
+        assertThat(kept).hasContent(FIRST_FORMAT);
+        assertThat(Files.getPosixFilePermissions(kept)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"hush=, word", "/etc/ca.pem, /srv/ca.pem", "[regent:recovery], damaged"})
+    void any_other_file_is_replaced(String before, String after, @TempDir Path secrets) throws IOException {
+        Path path = Files.writeString(secrets.resolve(RecoveryFile.NAME), FIRST_FORMAT.replace(before, after));
+
+        file.writeTo(path);
+
+        assertThat(FileMoves.entries(secrets)).containsExactly(path);
+        assertThat(path).hasContent(FIRST_FORMAT);
     }
 
     @ParameterizedTest

@@ -7,7 +7,6 @@ import io.regent.agent.configuration.ServerConfiguration;
 import io.regent.postgres.BackupSecrets;
 import io.regent.postgres.archive.ManagedPgBackRest;
 import io.regent.postgres.archive.RecoveryFile;
-import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.sql.StandbyRequirements;
 import io.regent.settings.BackupToolSettings.Managed;
 import io.regent.settings.SystemConfiguration;
@@ -34,7 +33,7 @@ record RecoveryFileWriter(LiveSettings settings, Managed managed) {
                 needs.locales(),
                 needs.tablespaces());
         Path file = Managed.privateFile(settings.file(), RecoveryFile.NAME);
-        AtomicFile.write(file, content.text(), false);
+        content.writeTo(file);
         // Several members can share a host. Only the one whose files are in the system configuration directory writes
         // pgBackRest's default configuration file.
         boolean isDefault = file.startsWith(SystemConfiguration.DIRECTORY)

@@ -113,7 +113,7 @@ record RegentFiles(LeavingHost host) {
                     // The recovery file names the CA file of an S3 repository, which may be among the secrets.
                     AtomicFile.write(
                             kept.resolve(name),
-                            name.equals(RecoveryFile.NAME)
+                            name.startsWith(RecoveryFile.NAME)
                                     ? relocate.apply(Files.readString(file)).getBytes(StandardCharsets.UTF_8)
                                     : Files.readAllBytes(file),
                             false);

@@ -6,7 +6,7 @@ import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.cycle.Performer;
 import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
-import io.regent.agent.decision.members.MemberSelection;
+import io.regent.agent.decision.data.CloneSource;
 import io.regent.agent.decision.table.EndOfCycleTasks;
 import io.regent.agent.execution.MemberKey.Announcement;
 import io.regent.agent.hook.Citus;
@@ -305,7 +305,7 @@ public final class ActionExecutor implements Performer {
             fromLeader = reinitialize.fromLeader();
             takeRequest(view).ifPresent(entry -> entry.outcome().complete(new Outcome.Done()));
         }
-        server.cloneFrom(view, source, fromLeader || MemberSelection.isListedInSyncKey(view));
+        server.cloneFrom(view, source, fromLeader || CloneSource.isListedInSyncKey(view));
     }
 
     private Optional<RequestInbox.Entry> takeRequest(View view) {

@@ -134,7 +134,7 @@ public final class DataDirectoryRules {
 
     private static Optional<Decision> cloneOrWait(View view, Rule rule) {
         boolean bootstrapped = view.cluster().initialization() instanceof Initialization.Done;
-        return MemberSelection.cloneSource(view, false)
+        return CloneSource.choose(view, false)
                 .filter(source -> bootstrapped && !leaderAwaitsPromotion(view))
                 .flatMap(source ->
                         SyncStandbyRemoval.awaitRemoval(view).or(() -> Decisions.of(new Action.Clone(source), rule)))
@@ -170,7 +170,7 @@ public final class DataDirectoryRules {
         if (!possible) {
             return Decisions.none();
         }
-        return MemberSelection.isListedInSyncKey(view)
+        return CloneSource.isListedInSyncKey(view)
                 ? Decisions.waits(Rule.BACKUP_MAY_LACK_COMMITS)
                 : Decisions.of(new Action.CloneWithoutLeader(), Rule.CLONE_WITHOUT_LEADER);
     }

@@ -4,7 +4,6 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
-import io.regent.agent.decision.members.MemberSelection;
 import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.view.DataSource;
 import io.regent.agent.view.RebuildRefusal;
@@ -38,7 +37,7 @@ public final class Rebuild {
             return Decisions.none();
         }
         boolean announced = ReinitializeQueue.hasAnnounced(view);
-        Optional<DataSource> source = MemberSelection.cloneSource(view, false);
+        Optional<DataSource> source = CloneSource.choose(view, false);
         if (obstacle(view).isPresent() || source.isEmpty()) {
             return announced ? Decisions.waits(Rule.REBUILD_LATER) : Decisions.none();
         }

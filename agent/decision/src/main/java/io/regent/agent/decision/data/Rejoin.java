@@ -4,7 +4,6 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
-import io.regent.agent.decision.members.MemberSelection;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DataSource;
 import io.regent.agent.view.Settings;
@@ -36,7 +35,7 @@ public final class Rejoin {
             return rewind(view, dataSource, dataSource instanceof DataSource.Peer ? Rule.REWIND : Rule.REWIND_REMOTE);
         }
         return mayRemoveData(view)
-                ? MemberSelection.cloneSource(view, false)
+                ? CloneSource.choose(view, false)
                         .map(source -> new Decision(new Action.Clone(source), Rule.CLONE_DIVERGED))
                         .flatMap(clone -> ReinitializeQueue.decide(view, clone))
                 : Decisions.none();

@@ -1,4 +1,4 @@
-/** Selects the members to query, stream from and clone, and detects whether another member has newer WAL. */
+/** Selects the members to query and stream from, and detects whether another member has newer WAL. */
 @NullMarked
 package io.regent.agent.decision.members;
 

@@ -4,6 +4,7 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
+import io.regent.agent.decision.data.CloneSource;
 import io.regent.agent.decision.data.NewerWalGuard;
 import io.regent.agent.decision.members.MemberSelection;
 import io.regent.agent.decision.sync.SyncStandbyRemoval;
@@ -66,7 +67,7 @@ public final class OperatorRequests {
             return refuse("I am the leader, can not reinitialize");
         }
         Optional<DataSource> source =
-                MemberSelection.leader(view).flatMap(leader -> MemberSelection.cloneSource(view, request.fromLeader()));
+                MemberSelection.leader(view).flatMap(leader -> CloneSource.choose(view, request.fromLeader()));
         if (source.isEmpty()) {
             return refuse("Cluster has no leader, can not reinitialize");
         }

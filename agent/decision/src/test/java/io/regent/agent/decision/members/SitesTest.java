@@ -6,6 +6,7 @@ import io.regent.agent.decision.Requests;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.Servers;
 import io.regent.agent.decision.Views;
+import io.regent.agent.decision.data.CloneSource;
 import io.regent.agent.decision.table.Decider;
 import io.regent.agent.decision.takeover.FailoverCheck;
 import io.regent.agent.view.DataSource;
@@ -67,7 +68,7 @@ class SitesTest {
                 .withMember("pg-1", Map.of("site", "a"))
                 .withMember("pg-3", Map.of("site", offering, "tags", Map.of("clonefrom", true)))
                 .view();
-        assertThat(MemberSelection.cloneSource(view, false)).contains(new DataSource.Peer(new MemberName(source)));
+        assertThat(CloneSource.choose(view, false)).contains(new DataSource.Peer(new MemberName(source)));
     }
 
     private static Views in(String site) {

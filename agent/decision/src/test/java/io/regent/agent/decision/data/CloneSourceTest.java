@@ -1,4 +1,4 @@
-package io.regent.agent.decision.members;
+package io.regent.agent.decision.data;
 
 import static io.regent.agent.decision.Origins.member;
 import static io.regent.agent.decision.Views.seenBy;
@@ -15,8 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Who is copied. */
-class MemberSelectionTest {
+class CloneSourceTest {
 
     private static final Map<String, Object> OFFERS = Map.of("tags", Map.of("clonefrom", true));
 
@@ -24,14 +23,14 @@ class MemberSelectionTest {
     @Test
     void a_member_that_offers_itself_and_runs_is_copied_rather_than_the_leader() {
         Views views = seenBy("pg-2").withoutData().whileLeaseIsHeldBy("pg-1");
-        assertThat(MemberSelection.cloneSource(views.view(), false)).contains(member("pg-1"));
+        assertThat(CloneSource.choose(views.view(), false)).contains(member("pg-1"));
 
-        assertThat(MemberSelection.cloneSource(views.withMember("pg-3", OFFERS).view(), false))
+        assertThat(CloneSource.choose(views.withMember("pg-3", OFFERS).view(), false))
                 .contains(member("pg-3"));
-        assertThat(MemberSelection.cloneSource(views.view(), true)).contains(member("pg-1"));
+        assertThat(CloneSource.choose(views.view(), true)).contains(member("pg-1"));
 
         Map<String, Object> stopped = Map.of("state", "stopped", "tags", Map.of("clonefrom", true));
-        assertThat(MemberSelection.cloneSource(views.withMember("pg-3", stopped).view(), false))
+        assertThat(CloneSource.choose(views.withMember("pg-3", stopped).view(), false))
                 .contains(member("pg-1"));
     }
 
@@ -45,11 +44,9 @@ class MemberSelectionTest {
                 .withMember("pg-1", Map.of("role", "primary", "timeline", 3))
                 .withMember("pg-3", Map.of("timeline", 3, "replication_state", "streaming"));
 
-        assertThat(MemberSelection.cloneSource(
-                        views.promising("pg-1", 0, "pg-3").view(), false))
+        assertThat(CloneSource.choose(views.promising("pg-1", 0, "pg-3").view(), false))
                 .contains(member("pg-3"));
-        assertThat(MemberSelection.cloneSource(
-                        views.promising("pg-1", 1, "pg-2", "pg-3").view(), false))
+        assertThat(CloneSource.choose(views.promising("pg-1", 1, "pg-2", "pg-3").view(), false))
                 .contains(member("pg-1"));
     }
 
@@ -63,7 +60,7 @@ class MemberSelectionTest {
                         .withMember("pg-3", OFFERS)
                         .whileLeaseIsHeldBy("pg-1")
                         .view())
-                .map(view -> MemberSelection.cloneSource(view, false).orElseThrow())
+                .map(view -> CloneSource.choose(view, false).orElseThrow())
                 .collect(Collectors.toSet());
 
         assertThat(sources).containsExactlyInAnyOrder(member("pg-2"), member("pg-3"));

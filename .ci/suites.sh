@@ -65,7 +65,7 @@ provide_for() {
             ;;
         operations)
             provide "${CLUSTER_TOOLS[@]}" "${CLIENT_TOOLS[@]}" "${POOLER_TOOLS[@]}" "${HOST_TOOLS[@]}" "${BROWSER_TOOLS[@]}" "${PATRONI_TOOLS[@]}" \
-                openssl:openssl zsh:zsh && .ci/postgres-versions && .ci/stores && .ci/patroni
+                "${SYSTEMD_TOOLS[@]}" openssl:openssl zsh:zsh && .ci/postgres-versions && .ci/stores && .ci/patroni
             ;;
         packages)
             provide "${CLUSTER_TOOLS[@]}" "${HOST_TOOLS[@]}" "${SYSTEMD_TOOLS[@]}" "${PATRONI_TOOLS[@]}" "${PACKAGE_TOOLS[@]}" pgbackrest:pgbackrest \

@@ -110,6 +110,7 @@ class LeaveTest {
         startProcessIn("data");
         sample.write("data/standby.signal", "");
         sample.write("kept-from-regent/backup.cipher", "of an earlier cluster");
+        sample.write("secrets/backup.recovery.old-1", "repo1-storage-ca-file=%s/secrets/backup.ca\n".formatted(root));
 
         for (int step = 1; step < STEPS; step++) {
             assertThatThrownBy(() -> leave(true, "--yes", "--offline"))
@@ -125,6 +126,9 @@ class LeaveTest {
                 .containsEntry("kept-from-regent-2/backup.cipher", "backup.cipher\n")
                 .containsEntry(
                         "kept-from-regent-2/backup.recovery",
+                        "repo1-storage-ca-file=%s/kept-from-regent-2/backup.ca\n".formatted(root))
+                .containsEntry(
+                        "kept-from-regent-2/backup.recovery.old-1",
                         "repo1-storage-ca-file=%s/kept-from-regent-2/backup.ca\n".formatted(root))
                 .containsKeys(
                         "kept-from-regent-2/superuser",

@@ -49,7 +49,10 @@ final class BusyThroughput {
         results.add(Measure.THROUGHPUT, Pgbench.transactionsPerSecond(primary, RUN));
     }
 
-    /** The lease expires while the agents are frozen, and a primary without it is fenced as soon as the pause ends. */
+    /**
+     * The lease expires while the agents are frozen, and a primary without it is fenced as soon as the pause ends. The
+     * health checks do not show that: in a pause without the DCS, they go by the server's role.
+     */
     private static void awaitLease(Node primary) {
         WaitFor.until(
                 "the primary to hold its lease again",

@@ -6,6 +6,11 @@ import java.util.Optional;
 /** The state of the local server at one observation. */
 public sealed interface PostgresState {
 
+    /** Whether a postmaster runs and has finished starting, whether or not it answers the agent. */
+    default boolean isUp() {
+        return this instanceof Running || this instanceof Unresponsive;
+    }
+
     /** There is no data directory, or an empty one. */
     record NoData() implements PostgresState {}
 

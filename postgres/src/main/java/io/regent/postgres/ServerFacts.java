@@ -130,6 +130,11 @@ public record ServerFacts(
         return replay.map(ReplayProgress::complete).orElse(true);
     }
 
+    /** Whether this is a standby that receives WAL by streaming replication. */
+    public boolean isStreaming() {
+        return replay.filter(ReplayProgress::streaming).isPresent();
+    }
+
     /** The highest known WAL position of this server: flushed on a primary, received or replayed on a standby. */
     public WalPosition position() {
         return new WalPosition(timeline, replay.map(ReplayProgress::received).orElse(flushed));

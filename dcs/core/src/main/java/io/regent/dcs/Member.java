@@ -54,6 +54,11 @@ public record Member(MemberName name, MemberData data) {
         return isIn(MemberState.RUNNING);
     }
 
+    /** Whether the member reports that its server runs as a primary. */
+    public boolean isRunningPrimary() {
+        return isRunning() && role().equals(Optional.of(MemberRole.PRIMARY));
+    }
+
     /** Whether the member has published one of these states. */
     public boolean isIn(MemberState... states) {
         Optional<String> published = state();

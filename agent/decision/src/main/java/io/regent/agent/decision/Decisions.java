@@ -25,6 +25,11 @@ public final class Decisions {
         return of(new Action.Demote(kind), rule);
     }
 
+    /** Releases the lease without publishing a final LSN. */
+    public static Optional<Decision> releasesLease(Rule rule) {
+        return of(new Action.ReleaseLease(Optional.empty()), rule);
+    }
+
     public static Optional<Decision> none() {
         return Optional.empty();
     }

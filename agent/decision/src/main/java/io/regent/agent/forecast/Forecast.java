@@ -99,7 +99,7 @@ public final class Forecast {
         winners.forEach(tiedWinner -> alternatives.add(tiedWinner.me()));
         Duration longest = race.elapsed();
         for (View assumedAhead : survivors()) {
-            if (MemberViews.isStreaming(assumedAhead)) {
+            if (assumedAhead.isStreaming()) {
                 var ahead = new HashMap<>(lsns);
                 ahead.put(assumedAhead.me(), new Lsn(currentViews.leaderLsn().position() + 1));
                 var other = new SimulatedRace(currentViews.leader().cluster(), survivors(), ahead);
@@ -133,7 +133,7 @@ public final class Forecast {
 
     /** Whether the standbys that remain satisfy the primary's present {@code synchronous_standby_names}. */
     private boolean hasEnoughSyncStandbys() {
-        ServerFacts primary = MemberViews.facts(currentViews.leader()).orElseThrow();
+        ServerFacts primary = currentViews.leader().facts().orElseThrow();
         List<String> remaining = primary.senders().stream()
                 .filter(WalSender::isStreaming)
                 .filter(sender -> loss.members().stream().noneMatch(lost -> sender.servesMember(lost.value())))

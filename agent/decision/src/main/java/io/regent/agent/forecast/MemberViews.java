@@ -7,9 +7,6 @@ import io.regent.agent.view.Answers;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
 import io.regent.dcs.MemberName;
-import io.regent.postgres.PostgresState;
-import io.regent.postgres.ReplayProgress;
-import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.Lsn;
 import java.time.Duration;
 import java.util.Comparator;
@@ -28,7 +25,7 @@ record MemberViews(View leader, List<View> views) {
                 .toList();
         return views.stream()
                 .filter(view ->
-                        view.lease() instanceof Lease.Held && facts(view).isPresent())
+                        view.lease() instanceof Lease.Held && view.facts().isPresent())
                 .findFirst()
                 .map(leader -> new MemberViews(leader, views));
     }
@@ -55,7 +52,7 @@ record MemberViews(View leader, List<View> views) {
 
     /** The end of the leader's WAL. */
     Lsn leaderLsn() {
-        return facts(leader).orElseThrow().position().lsn();
+        return leader.facts().orElseThrow().position().lsn();
     }
 
     /**
@@ -66,14 +63,14 @@ record MemberViews(View leader, List<View> views) {
     Map<MemberName, Lsn> lsnByMember() {
         var lsns = new HashMap<MemberName, Lsn>();
         addDownstream(leader, leaderLsn(), lsns);
-        views.forEach(view -> facts(view)
+        views.forEach(view -> view.facts()
                 .ifPresent(facts -> lsns.putIfAbsent(view.me(), facts.position().lsn())));
         return lsns;
     }
 
     private void addDownstream(View upstream, Lsn lsn, Map<MemberName, Lsn> lsns) {
         lsns.put(upstream.me(), lsn);
-        facts(upstream)
+        upstream.facts()
                 .ifPresent(server -> views.forEach(standby -> server.senders().stream()
                         .filter(sender -> sender.servesMember(standby.me().value()) && !lsns.containsKey(standby.me()))
                         .flatMap(sender -> sender.flushed().stream())
@@ -88,22 +85,8 @@ record MemberViews(View leader, List<View> views) {
                                 lsns))));
     }
 
-    static Optional<ServerFacts> facts(View view) {
-        return view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                ? Optional.of(facts)
-                : Optional.empty();
-    }
-
-    static boolean isStreaming(View view) {
-        return facts(view)
-                .flatMap(ServerFacts::replay)
-                .filter(ReplayProgress::streaming)
-                .isPresent();
-    }
-
     static long replayLag(View view) {
-        return facts(view)
-                .flatMap(ServerFacts::replay)
+        return view.replay()
                 .map(replay -> replay.replayed().bytesBehind(replay.received()))
                 .orElse(0L);
     }

@@ -89,7 +89,7 @@ final class SimulatedRace {
 
     Lsn lsnOf(MemberName member) {
         return Optional.ofNullable(views.get(member))
-                .flatMap(MemberViews::facts)
+                .flatMap(View::facts)
                 .map(facts -> facts.position().lsn())
                 .orElse(Lsn.NONE);
     }
@@ -114,7 +114,7 @@ final class SimulatedRace {
 
     private PeerAnswer answer(MemberName member) {
         return Optional.ofNullable(views.get(member))
-                .flatMap(view -> MemberViews.facts(view)
+                .flatMap(view -> view.facts()
                         .<PeerAnswer>map(facts -> new PeerAnswer.Reached(
                                 view.isPrimary(),
                                 facts.position().lsn(),
@@ -142,7 +142,7 @@ final class SimulatedRace {
 
     private static View disconnectedAt(View view, Lsn received) {
         var replayed = new Lsn(Math.max(0, received.position() - MemberViews.replayLag(view)));
-        return MemberViews.facts(view)
+        return view.facts()
                 .flatMap(facts -> facts.replay()
                         .map(replay -> facts.with(new ReplayProgress(
                                 received,

@@ -3,6 +3,7 @@ package io.regent.agent.view;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.wal.WalPosition;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * The results of the questions of this HA cycle. A question is an action, such as querying the peers, after which the decision is made again. Each
@@ -51,188 +52,93 @@ public record Answers(
 
     /** Returns a copy with the peers' responses. */
     public Answers with(Peers result) {
-        return new Answers(
-                result,
-                divergence,
-                raceWon,
-                formerPrimaryEnd,
-                claim,
-                votes,
-                sync,
-                writeCheck,
-                refusal,
-                walEnd,
-                foundPrimary,
-                dataPreview);
+        return copy(draft -> draft.peers = result);
     }
 
     /** Returns a copy with the result of comparing the timeline histories. */
     public Answers with(Divergence result) {
-        return new Answers(
-                peers,
-                Optional.of(result),
-                raceWon,
-                formerPrimaryEnd,
-                claim,
-                votes,
-                sync,
-                writeCheck,
-                refusal,
-                walEnd,
-                foundPrimary,
-                dataPreview);
+        return copy(draft -> draft.divergence = Optional.of(result));
     }
 
     /** Returns a copy with the result of the leader race. */
     public Answers withRace(boolean won, Optional<WalPosition> finalLsn) {
-        return new Answers(
-                peers,
-                divergence,
-                won,
-                finalLsn,
-                claim,
-                votes,
-                sync,
-                writeCheck,
-                refusal,
-                walEnd,
-                foundPrimary,
-                dataPreview);
+        return copy(draft -> {
+            draft.raceWon = won;
+            draft.formerPrimaryEnd = finalLsn;
+        });
     }
 
     /** Returns a copy with the result of the race for the initialize key. */
     public Answers with(InitializeClaim result) {
-        return new Answers(
-                peers,
-                divergence,
-                raceWon,
-                formerPrimaryEnd,
-                result,
-                votes,
-                sync,
-                writeCheck,
-                refusal,
-                walEnd,
-                foundPrimary,
-                dataPreview);
+        return copy(draft -> draft.claim = result);
     }
 
     /** Returns a copy with the result of the failsafe check. */
     public Answers with(FailsafeVotes result) {
-        return new Answers(
-                peers,
-                divergence,
-                raceWon,
-                formerPrimaryEnd,
-                claim,
-                result,
-                sync,
-                writeCheck,
-                refusal,
-                walEnd,
-                foundPrimary,
-                dataPreview);
+        return copy(draft -> draft.votes = result);
     }
 
     /** Returns a copy with the changes made to synchronous replication. */
     public Answers with(SyncProgress result) {
-        return new Answers(
-                peers,
-                divergence,
-                raceWon,
-                formerPrimaryEnd,
-                claim,
-                votes,
-                result,
-                writeCheck,
-                refusal,
-                walEnd,
-                foundPrimary,
-                dataPreview);
+        return copy(draft -> draft.sync = result);
     }
 
     /** Returns a copy with the result of the test write to the DCS. */
     public Answers with(WriteCheck result) {
-        return new Answers(
-                peers,
-                divergence,
-                raceWon,
-                formerPrimaryEnd,
-                claim,
-                votes,
-                sync,
-                result,
-                refusal,
-                walEnd,
-                foundPrimary,
-                dataPreview);
+        return copy(draft -> draft.writeCheck = result);
     }
 
     /** Returns a copy with the error with which the DCS rejected a write. */
     public Answers withRejectedWrite(String cause) {
-        return new Answers(
-                peers,
-                divergence,
-                raceWon,
-                formerPrimaryEnd,
-                claim,
-                votes,
-                sync,
-                writeCheck,
-                Optional.of(cause),
-                walEnd,
-                foundPrimary,
-                dataPreview);
+        return copy(draft -> draft.refusal = Optional.of(cause));
     }
 
     /** Returns a copy with the end of the local WAL. */
     public Answers with(WalEnd result) {
-        return new Answers(
-                peers,
-                divergence,
-                raceWon,
-                formerPrimaryEnd,
-                claim,
-                votes,
-                sync,
-                writeCheck,
-                refusal,
-                Optional.of(result),
-                foundPrimary,
-                dataPreview);
+        return copy(draft -> draft.walEnd = Optional.of(result));
     }
 
     /** Returns a copy that records whether a probed server runs as a primary. */
     public Answers withFoundPrimary(boolean found) {
-        return new Answers(
-                peers,
-                divergence,
-                raceWon,
-                formerPrimaryEnd,
-                claim,
-                votes,
-                sync,
-                writeCheck,
-                refusal,
-                walEnd,
-                Optional.of(found),
-                dataPreview);
+        return copy(draft -> draft.foundPrimary = Optional.of(found));
     }
 
     /** Returns a copy with the result of checking the local files. */
     public Answers with(DataPreview result) {
+        return copy(draft -> draft.dataPreview = Optional.of(result));
+    }
+
+    private Answers copy(Consumer<Draft> change) {
+        var draft = new Draft();
+        change.accept(draft);
         return new Answers(
-                peers,
-                divergence,
-                raceWon,
-                formerPrimaryEnd,
-                claim,
-                votes,
-                sync,
-                writeCheck,
-                refusal,
-                walEnd,
-                foundPrimary,
-                Optional.of(result));
+                draft.peers,
+                draft.divergence,
+                draft.raceWon,
+                draft.formerPrimaryEnd,
+                draft.claim,
+                draft.votes,
+                draft.sync,
+                draft.writeCheck,
+                draft.refusal,
+                draft.walEnd,
+                draft.foundPrimary,
+                draft.dataPreview);
+    }
+
+    /** The components of a copy, while one of them is changed. */
+    private final class Draft {
+        Peers peers = peers();
+        Optional<Divergence> divergence = divergence();
+        boolean raceWon = raceWon();
+        Optional<WalPosition> formerPrimaryEnd = formerPrimaryEnd();
+        InitializeClaim claim = claim();
+        FailsafeVotes votes = votes();
+        SyncProgress sync = sync();
+        WriteCheck writeCheck = writeCheck();
+        Optional<String> refusal = refusal();
+        Optional<WalEnd> walEnd = walEnd();
+        Optional<Boolean> foundPrimary = foundPrimary();
+        Optional<DataPreview> dataPreview = dataPreview();
     }
 }

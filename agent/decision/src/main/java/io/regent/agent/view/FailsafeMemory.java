@@ -1,6 +1,5 @@
 package io.regent.agent.view;
 
-import io.regent.dcs.Cluster;
 import io.regent.dcs.MemberName;
 import java.util.Collections;
 import java.util.Optional;
@@ -37,9 +36,7 @@ public record FailsafeMemory(
     public static boolean hasNoEarlierFailsafe(View view) {
         Optional<MemberName> released = FailsafeNotice.leaderThatReleased(view.cluster());
         return view.memory().failsafe().noEarlierFailsafe()
-                || (released.isPresent()
-                        && released.equals(
-                                view.memory().leadership().lastWithLeader().flatMap(Cluster::leader)));
+                || (released.isPresent() && released.equals(view.lastLeader()));
     }
 
     /** The time of this agent's first HA cycle, which may be the current one. */

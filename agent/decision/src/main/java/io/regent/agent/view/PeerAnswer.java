@@ -36,21 +36,6 @@ public sealed interface PeerAnswer {
             Optional<Upstream.Address> upstream)
             implements PeerAnswer {
 
-        /** A response without the replay LSN, the stability of the DCS link and the upstream. */
-        public Reached(
-                boolean accepting, Lsn position, Optional<Timeline> timeline, Tags tags, boolean watchdogFailed) {
-            this(
-                    accepting,
-                    position,
-                    timeline,
-                    tags,
-                    watchdogFailed,
-                    Optional.empty(),
-                    false,
-                    Optional.empty(),
-                    Optional.empty());
-        }
-
         /** Its replay lag, when that is too large for a switchover. */
         public Optional<PromotionObstacle> replayLag() {
             return replayed.flatMap(lsn -> PromotionObstacle.replayLag(position, lsn));
@@ -90,6 +75,11 @@ public sealed interface PeerAnswer {
         public int compareTo(WalPosition other) {
             return timeline.map(peerTimeline -> new WalPosition(peerTimeline, position).compareTo(other))
                     .orElseGet(() -> position.compareTo(other.lsn()));
+        }
+
+        /** Whether the member has all WAL up to {@code end}. An LSN on a different or unknown timeline does not show that. */
+        public boolean hasAllWal(WalPosition end) {
+            return timeline.equals(Optional.of(end.timeline())) && compareTo(end) >= 0;
         }
 
         /** Whether the member reported an older timeline than the given one. Its LSN then does not show how much of the given timeline it has. */

@@ -3,12 +3,14 @@ package io.regent.agent.view;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.Initialization;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.LoginFailure;
 import io.regent.postgres.PostgresState;
+import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.Lsn;
@@ -17,7 +19,9 @@ import io.regent.postgres.wal.Timeline;
 import io.regent.watchdog.WatchdogState;
 import java.time.Duration;
 import java.time.OffsetDateTime;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * All inputs of a decision. The view is immutable, and holds no clock and no connection, so a decision can be replayed from it.
@@ -54,9 +58,54 @@ public record View(
         return Duration.ofNanos(now - memory.leadership().leaderlessSince().orElse(now));
     }
 
+    /** Whether the lease has been vacant for {@code ttl}, and for at least 20 seconds. Every member has had its chance to acquire it by then. */
+    public boolean isLeaderlessForTtl() {
+        return leaderless().compareTo(settings.atLeastNormalLease().ttl()) >= 0;
+    }
+
+    /** Whether that reading of the monotonic clock is less than {@code time} ago. */
+    public boolean isWithin(long at, Duration time) {
+        return now - at < time.toNanos();
+    }
+
+    /** Whether the event has happened, less than {@code time} ago. */
+    public boolean isWithin(Optional<Long> at, Duration time) {
+        return at.isPresent() && isWithin(at.get(), time);
+    }
+
+    /** Whether the state has begun, at least {@code time} ago. */
+    public boolean hasLasted(Optional<Long> since, Duration time) {
+        return since.isPresent() && !isWithin(since.get(), time);
+    }
+
     /** The cluster according to the last successful DCS read, which may be from an earlier HA cycle. */
     public Cluster cluster() {
         return dcs.cluster();
+    }
+
+    /** Whether this HA cycle has failed to reach the DCS. */
+    public boolean lacksDcs() {
+        return dcs instanceof DcsView.Unreachable || lease instanceof Lease.Unknown;
+    }
+
+    /** The cluster according to the last DCS read of an earlier HA cycle that showed a leader. */
+    public Optional<Cluster> lastWithLeader() {
+        return memory.leadership().lastWithLeader();
+    }
+
+    /** The leader in {@link #lastWithLeader}. */
+    public Optional<MemberName> lastLeader() {
+        return lastWithLeader().flatMap(Cluster::leader);
+    }
+
+    /** The members that have a member key, except this one. */
+    public Stream<Member> otherMembers() {
+        return cluster().members().stream().filter(member -> !member.name().equals(me));
+    }
+
+    /** The {@link #otherMembers}, except the leader. */
+    public Stream<Member> otherStandbys() {
+        return otherMembers().filter(member -> !cluster().isLedBy(member.name()));
     }
 
     public boolean paused() {
@@ -101,11 +150,30 @@ public record View(
         return switch (postgres) {
             case PostgresState.Running(ServerFacts facts) -> facts.role() == Role.PRIMARY;
             case PostgresState.Unresponsive unresponsive ->
-                unresponsive.lastKnown() == Role.PRIMARY || (wasPrimary() && !hasBeenDemoted());
+                unresponsive.lastKnown() == Role.PRIMARY || (wasPrimary() && !hasSucceeded(Task.DEMOTE));
             case PostgresState.NoData _, PostgresState.UnreadableData _, PostgresState.Unfinished _ ->
-                memory.server().mayRunAsPrimary() && !hasBeenDemoted();
+                memory.server().mayRunAsPrimary() && !hasSucceeded(Task.DEMOTE);
             case PostgresState.Stopped _, PostgresState.Starting _ -> false;
         };
+    }
+
+    /** What the server has answered in this HA cycle; empty unless it runs and can be queried. */
+    public Optional<ServerFacts> facts() {
+        return postgres instanceof PostgresState.Running(ServerFacts facts) ? Optional.of(facts) : Optional.empty();
+    }
+
+    /** The {@link #facts()}, if the server runs in that role. */
+    public Optional<ServerFacts> factsAs(Role role) {
+        return facts().filter(facts -> facts.role() == role);
+    }
+
+    /** The progress of a standby that can be queried. */
+    public Optional<ReplayProgress> replay() {
+        return facts().flatMap(ServerFacts::replay);
+    }
+
+    public boolean isStreaming() {
+        return facts().filter(ServerFacts::isStreaming).isPresent();
     }
 
     /** Why the running server refuses the agent's login; empty if the login works, or if the server does not respond at all. */
@@ -118,6 +186,23 @@ public record View(
         return work instanceof BackgroundWork.Running running && running.task() == task;
     }
 
+    /** Whether any background task is running. */
+    public boolean isBusy() {
+        return work instanceof BackgroundWork.Running;
+    }
+
+    /** Whether one of these tasks has succeeded since the last HA cycle. */
+    public boolean hasSucceeded(Task... tasks) {
+        return work instanceof BackgroundWork.Succeeded(Task task)
+                && List.of(tasks).contains(task);
+    }
+
+    /** Whether one of these tasks has failed since the last HA cycle, and may be retried. */
+    public boolean hasFailed(Task... tasks) {
+        return work instanceof BackgroundWork.Failed(Task task, String _)
+                && List.of(tasks).contains(task);
+    }
+
     /** Whether the server is still starting, and will accept writes as soon as it accepts connections. */
     public boolean startsAsPrimary() {
         return postgres instanceof PostgresState.Starting(var _, Role role) && role == Role.PRIMARY;
@@ -125,45 +210,45 @@ public record View(
 
     /** Whether the data directory is missing, unreadable or left unfinished by a task. A server may still be running on it. */
     public boolean isWithoutData() {
-        return switch (postgres) {
-            case PostgresState.NoData _, PostgresState.UnreadableData _, PostgresState.Unfinished _ -> true;
-            case PostgresState.Running _,
-                    PostgresState.Unresponsive _,
-                    PostgresState.Stopped _,
-                    PostgresState.Starting _ -> false;
-        };
+        return system().isEmpty();
     }
 
-    private boolean wasPrimary() {
+    /** Whether the server was last seen, started or promoted as a primary. */
+    public boolean wasPrimary() {
         return memory.server().lastRole().filter(Role.PRIMARY::equals).isPresent();
-    }
-
-    private boolean hasBeenDemoted() {
-        return work instanceof BackgroundWork.Succeeded(Task task) && task == Task.DEMOTE;
     }
 
     /** The system identifier of the data directory; empty if the directory is unusable. */
     public Optional<SystemIdentifier> system() {
-        return switch (postgres) {
-            case PostgresState.Running(ServerFacts facts) -> Optional.of(facts.system());
-            case PostgresState.Unresponsive unresponsive ->
-                Optional.of(unresponsive.control().system());
-            case PostgresState.Stopped(ControlData control) -> Optional.of(control.system());
-            case PostgresState.Starting(ControlData control, var _) -> Optional.of(control.system());
-            case PostgresState.NoData _, PostgresState.UnreadableData _, PostgresState.Unfinished _ -> Optional.empty();
-        };
+        return facts().map(ServerFacts::system).or(() -> control().map(ControlData::system));
     }
 
     /** The timeline of the local server, from the control file if it cannot be queried; empty if the data directory is unusable. */
     public Optional<Timeline> timeline() {
+        return facts().map(ServerFacts::timeline).or(() -> control().map(ControlData::timeline));
+    }
+
+    /** The control file of a server that cannot be queried; empty if it can, or if the data directory is unusable. */
+    public Optional<ControlData> control() {
         return switch (postgres) {
-            case PostgresState.Running(ServerFacts facts) -> Optional.of(facts.timeline());
-            case PostgresState.Unresponsive unresponsive ->
-                Optional.of(unresponsive.control().timeline());
-            case PostgresState.Stopped(ControlData control) -> Optional.of(control.timeline());
-            case PostgresState.Starting(ControlData control, var _) -> Optional.of(control.timeline());
-            case PostgresState.NoData _, PostgresState.UnreadableData _, PostgresState.Unfinished _ -> Optional.empty();
+            case PostgresState.Unresponsive unresponsive -> Optional.of(unresponsive.control());
+            case PostgresState.Stopped(ControlData control) -> Optional.of(control);
+            case PostgresState.Starting(ControlData control, var _) -> Optional.of(control);
+            case PostgresState.Running _,
+                    PostgresState.NoData _,
+                    PostgresState.UnreadableData _,
+                    PostgresState.Unfinished _ -> Optional.empty();
         };
+    }
+
+    /** The timeline in the leader's member key. */
+    public Optional<Timeline> leaderTimeline() {
+        return cluster().leaderMember().flatMap(Member::timeline);
+    }
+
+    /** The timeline on which the history key ends. */
+    public Timeline publishedTimeline() {
+        return cluster().history().current().orElse(Timeline.FIRST);
     }
 
     /** Whether the data directory has the system identifier that is recorded in the DCS. */
@@ -174,16 +259,19 @@ public record View(
 
     /** Whether the leader has changed since the last DCS read that showed one, and the new leader is not this member. */
     public boolean leaderChanged() {
-        Optional<MemberName> before = memory.leadership().lastWithLeader().flatMap(Cluster::leader);
-        Optional<MemberName> current = cluster().leader();
-        return current.isPresent() && before.isPresent() && !current.equals(before) && !current.equals(Optional.of(me));
+        Optional<MemberName> current = cluster().leader().filter(leader -> !leader.equals(me));
+        return current.isPresent() && lastLeader().isPresent() && !current.equals(lastLeader());
     }
 
     /** Whether the local LSN in the memory was read less than a second ago. That is too recent to judge from it whether WAL still arrives. */
     public boolean isLastLsnTooRecent() {
-        return memory.replication()
-                .lastLsnAt()
-                .filter(at -> now - at < MIN_LSN_AGE.toNanos())
+        return isWithin(memory.replication().lastLsnAt(), MIN_LSN_AGE);
+    }
+
+    /** Whether the local LSN is beyond the one in the memory. */
+    public boolean hasLsnAdvanced() {
+        return facts().flatMap(facts ->
+                        memory.replication().lastLsn().filter(facts.position().lsn()::isAfter))
                 .isPresent();
     }
 
@@ -192,12 +280,16 @@ public record View(
      * includes a failed promotion that is first reported in this HA cycle. With a short lease, 20 seconds are used instead of {@code ttl}.
      */
     public Optional<Long> promotionFailedAt() {
-        return work instanceof BackgroundWork.Failed(Task task, String _) && task == Task.PROMOTE
+        return hasFailed(Task.PROMOTE)
                 ? Optional.of(now)
                 : memory.leadership()
                         .promotionFailedAt()
-                        .filter(at ->
-                                now - at < settings.atLeastNormalLease().ttl().toNanos());
+                        .filter(at -> isWithin(at, settings.atLeastNormalLease().ttl()));
+    }
+
+    /** Why pg_rewind cannot rewind this data directory, as far as earlier HA cycles have found. */
+    public Optional<String> rewindFailure() {
+        return memory.replication().rewind().failed();
     }
 
     /** The start LSN of the shutdown checkpoint, if the server is stopped and was shut down cleanly as a primary. */
@@ -237,6 +329,16 @@ public record View(
     /** The result of comparing the timeline histories; empty if they were not compared in this HA cycle. */
     public Optional<Divergence> divergence() {
         return answers.divergence();
+    }
+
+    /** Whether this HA cycle has found that the local WAL is a part of the leader's history. */
+    public boolean historiesAgree() {
+        return divergence().orElse(null) instanceof Divergence.Follows;
+    }
+
+    /** The failsafe check that this member has accepted, while it is in effect. */
+    public Optional<FailsafeNotice> activeNotice() {
+        return notice.filter(accepted -> accepted.isActiveAt(now));
     }
 
     /** The result of this HA cycle's attempt to create the initialize key. */
@@ -331,29 +433,12 @@ public record View(
 
     /** Returns a copy with a newer state of the local server. */
     public View with(PostgresState observed) {
-        return new View(
-                now, wallClock, me, settings, dcs, lease, observed, work, watchdog, answers, notice, health, request,
-                stopping, memory);
+        return copyWith(dcs, lease, observed, work, watchdog, answers, notice);
     }
 
     /** Returns a copy with a background task that has started since the observation. */
     public View with(BackgroundWork startedTask) {
-        return new View(
-                now,
-                wallClock,
-                me,
-                settings,
-                dcs,
-                lease,
-                postgres,
-                startedTask,
-                watchdog,
-                answers,
-                notice,
-                health,
-                request,
-                stopping,
-                memory);
+        return copyWith(dcs, lease, postgres, startedTask, watchdog, answers, notice);
     }
 
     /** Returns a copy with the result of the failsafe check. */
@@ -368,48 +453,30 @@ public record View(
 
     /** Returns a copy with a failsafe check that this member has accepted. */
     public View with(FailsafeNotice accepted) {
-        return new View(
-                now,
-                wallClock,
-                me,
-                settings,
-                dcs,
-                lease,
-                postgres,
-                work,
-                watchdog,
-                answers,
-                Optional.of(accepted),
-                health,
-                request,
-                stopping,
-                memory);
+        return copyWith(dcs, lease, postgres, work, watchdog, answers, Optional.of(accepted));
     }
 
     /** Returns a copy with the result of activating the watchdog. */
     public View with(WatchdogState result) {
-        return new View(
-                now, wallClock, me, settings, dcs, lease, postgres, work, result, answers, notice, health, request,
-                stopping, memory);
+        return copyWith(dcs, lease, postgres, work, result, answers, notice);
     }
 
     /** Returns a copy with a new DCS state, lease and question results. */
     private View copyWith(DcsView dcsView, Lease newLease, Answers newAnswers) {
+        return copyWith(dcsView, newLease, postgres, work, watchdog, newAnswers, notice);
+    }
+
+    /** Returns a copy with the components that can change within an HA cycle. */
+    private View copyWith(
+            DcsView dcs,
+            Lease lease,
+            PostgresState postgres,
+            BackgroundWork work,
+            WatchdogState watchdog,
+            Answers answers,
+            Optional<FailsafeNotice> notice) {
         return new View(
-                now,
-                wallClock,
-                me,
-                settings,
-                dcsView,
-                newLease,
-                postgres,
-                work,
-                watchdog,
-                newAnswers,
-                notice,
-                health,
-                request,
-                stopping,
-                memory);
+                now, wallClock, me, settings, dcs, lease, postgres, work, watchdog, answers, notice, health, request,
+                stopping, memory);
     }
 }

@@ -1,8 +1,6 @@
 package io.regent.agent.view;
 
-import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
-import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.Lsn;
 import java.util.Optional;
 
@@ -17,10 +15,7 @@ public record WalArrival(Lsn received, long checkedAt, Optional<Long> notBefore)
 
     /** The value for this HA cycle; empty unless the server is a streaming standby. */
     public static Optional<WalArrival> of(View view) {
-        if (!(view.postgres() instanceof PostgresState.Running(ServerFacts facts))) {
-            return Optional.empty();
-        }
-        return facts.replay()
+        return view.replay()
                 .filter(ReplayProgress::streaming)
                 .map(ReplayProgress::received)
                 .map(received -> new WalArrival(

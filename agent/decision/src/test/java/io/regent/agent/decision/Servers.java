@@ -146,12 +146,30 @@ public final class Servers {
 
     /** A standby that answers. */
     public static PeerAnswer peer(int timeline, String lsn, Tags tags) {
-        return new PeerAnswer.Reached(false, Lsn.parse(lsn), Optional.of(new Timeline(timeline)), tags, false);
+        return new PeerAnswer.Reached(
+                false,
+                Lsn.parse(lsn),
+                Optional.of(new Timeline(timeline)),
+                tags,
+                false,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** A member that accepts writes. */
     public static PeerAnswer primaryPeer(int timeline, String lsn) {
-        return new PeerAnswer.Reached(true, Lsn.parse(lsn), Optional.of(new Timeline(timeline)), Tags.NONE, false);
+        return new PeerAnswer.Reached(
+                true,
+                Lsn.parse(lsn),
+                Optional.of(new Timeline(timeline)),
+                Tags.NONE,
+                false,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** The same standby, which tells how far it has replayed, and nobody finds the end of its log. */

@@ -11,7 +11,6 @@ import io.regent.agent.view.Replacement;
 import io.regent.agent.view.View;
 import io.regent.dcs.ConditionType;
 import io.regent.dcs.Member;
-import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.operation.OperationKind;
 import java.util.Optional;
@@ -69,8 +68,8 @@ public final class AutoReinitialize {
                 || !OperationKind.describeOpenOperations(view.cluster()).isEmpty()) {
             return Optional.of("a switchover or another operation is in progress");
         }
-        return view.cluster().members().stream()
-                .filter(member -> !member.name().equals(view.me()) && !member.has(ConditionType.CLONE_FAILS))
+        return view.otherMembers()
+                .filter(member -> !member.has(ConditionType.CLONE_FAILS))
                 .filter(member -> member.replacesData() || member.isIn(MemberState.CREATING_REPLICA))
                 .map(member -> member.name() + " is being reinitialized or cloned")
                 .findFirst()
@@ -79,8 +78,7 @@ public final class AutoReinitialize {
     }
 
     private static boolean isHealthyPrimary(Member leader) {
-        return leader.isRunning()
-                && leader.role().equals(Optional.of(MemberRole.PRIMARY))
+        return leader.isRunningPrimary()
                 && !leader.needsCheckpoint()
                 && leader.problem().isEmpty()
                 && leader.writesBlocked().isEmpty();

@@ -83,7 +83,7 @@ public final class CloneSource {
         return wanted
                 && standby.isStreaming()
                 && standby.timeline().isPresent()
-                && standby.timeline().equals(view.cluster().leaderMember().flatMap(Member::timeline))
+                && standby.timeline().equals(view.leaderTimeline())
                 && standby.replayPauseOrDelay().isEmpty()
                 && standby.problem().isEmpty()
                 && !standby.data().restartAnnounced();

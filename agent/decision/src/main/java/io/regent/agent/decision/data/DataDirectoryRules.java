@@ -8,7 +8,6 @@ import io.regent.agent.decision.leaderchange.WatchdogArming;
 import io.regent.agent.decision.members.FollowTarget;
 import io.regent.agent.decision.members.MemberSelection;
 import io.regent.agent.decision.sync.SyncStandbyRemoval;
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DataSource;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.FailedWork;
@@ -54,8 +53,8 @@ public final class DataDirectoryRules {
      * stopped it. In a paused cluster, a server that this agent has never seen is left to the operator.
      */
     public static boolean mayStillRun(View view) {
-        boolean stopFailed = view.work() instanceof BackgroundWork.Failed(Task task, String _) && task == Task.DEMOTE;
-        boolean notStopped = stopFailed || !view.memory().server().releasingLease();
+        boolean notStopped =
+                view.hasFailed(Task.DEMOTE) || !view.memory().server().releasingLease();
         return view.isPrimary() || ((view.memory().server().lastRole().isPresent() || !view.paused()) && notStopped);
     }
 
@@ -67,7 +66,7 @@ public final class DataDirectoryRules {
     private static Optional<Decision> giveUpLease(View view) {
         return mayStillRun(view)
                 ? Decisions.demotes(Demotion.IMMEDIATE, Rule.STOP_WITHOUT_DATA)
-                : Decisions.of(new Action.ReleaseLease(Optional.empty()), Rule.RELEASE_WITHOUT_DATA);
+                : Decisions.releasesLease(Rule.RELEASE_WITHOUT_DATA);
     }
 
     private static Optional<Decision> withoutData(View view, PostgresState postgres) {
@@ -111,7 +110,7 @@ public final class DataDirectoryRules {
     private static Optional<Decision> bootstrapIfAllowed(View view) {
         boolean mayBootstrap = view.cluster().initialization() instanceof Initialization.Absent
                 && view.lease() instanceof Lease.Vacant
-                && view.memory().leadership().lastWithLeader().isEmpty()
+                && view.lastWithLeader().isEmpty()
                 && !view.hasWriteHold()
                 && view.settings().mayBootstrap()
                 && view.settings().tags().allowsPromotion();
@@ -191,8 +190,8 @@ public final class DataDirectoryRules {
      */
     private static Optional<Decision> repeatUnfinishedWork(View view, Unfinished.Work work) {
         boolean canRewind = view.settings().rewindAllowed();
-        boolean giveUpRewind = mayReplaceHalfRewound(view)
-                && view.memory().replication().rewind().failed().isPresent();
+        boolean giveUpRewind =
+                mayReplaceHalfRewound(view) && view.rewindFailure().isPresent();
         return switch (work) {
             case UPGRADE -> Decisions.waits(Rule.UPGRADE_STOPPED);
             case CLONE -> cloneOrWait(view, Rule.CLONE);
@@ -229,7 +228,7 @@ public final class DataDirectoryRules {
         }
         if (view.paused()) {
             return view.lease() instanceof Lease.Held
-                    ? Decisions.of(new Action.ReleaseLease(Optional.empty()), Rule.RELEASE_FOREIGN_DATA)
+                    ? Decisions.releasesLease(Rule.RELEASE_FOREIGN_DATA)
                     : Decisions.waits(Rule.FOREIGN_DATA_PAUSED);
         }
         return stopForeignPrimary(view).or(() -> exit(view, clusterSystemId));
@@ -244,7 +243,7 @@ public final class DataDirectoryRules {
         return switch (view.lease()) {
             case Lease.Held _ ->
                 cannotAcceptWrites
-                        ? Decisions.of(new Action.ReleaseLease(Optional.empty()), Rule.RELEASE_BEFORE_EXIT)
+                        ? Decisions.releasesLease(Rule.RELEASE_BEFORE_EXIT)
                         : Decisions.demotes(Demotion.IMMEDIATE, Rule.STOP_FOREIGN_PRIMARY);
             case Lease.HeldByOther _, Lease.Lost _ ->
                 view.isPrimary()
@@ -279,7 +278,7 @@ public final class DataDirectoryRules {
                     yield writeSystemIdentifier(view, Rule.ADOPT_SYSTEM_ID);
                 }
                 boolean firstObservation = view.memory().server().lastRole().isEmpty();
-                boolean standby = view.postgres() instanceof Running(var facts) && facts.role() == Role.STANDBY;
+                boolean standby = view.factsAs(Role.STANDBY).isPresent();
                 yield standby && firstObservation && !view.paused()
                         ? Decisions.of(
                                 new Action.Exit(1, "start the agent of the primary first"),

@@ -11,10 +11,7 @@ import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.dcs.AbandonedTimelines.Branch;
 import io.regent.dcs.DivergedCommits;
-import io.regent.postgres.Divergence;
 import io.regent.postgres.PostgresState;
-import io.regent.postgres.ReplayProgress;
-import io.regent.postgres.ServerFacts;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -33,10 +30,7 @@ public final class DataRefusals {
         Optional<DataRefusal> found = view.work() instanceof BackgroundWork.Refused(var _, DataRefusal refusal)
                 ? Optional.of(refusal)
                 : Optional.empty();
-        boolean isObsolete = followsAgain(view)
-                || view.isPrimary()
-                || (view.work() instanceof BackgroundWork.Succeeded(Task task)
-                        && (task == Task.CLONE || task == Task.REWIND));
+        boolean isObsolete = followsAgain(view) || view.isPrimary() || view.hasSucceeded(Task.CLONE, Task.REWIND);
         return previewed(view)
                 .or(() -> found)
                 .filter(refusal -> !refusal.replacement().isRequested())
@@ -44,17 +38,12 @@ public final class DataRefusals {
                         .replication()
                         .dataRefusal()
                         .filter(_ -> !isObsolete)
-                        .filter(refusal -> refusal.kept().isPresent() ? !hasNotDiverged(view) : !view.leaderChanged()));
-    }
-
-    private static boolean hasNotDiverged(View view) {
-        return view.divergence().orElse(null) instanceof Divergence.Follows;
+                        .filter(refusal ->
+                                refusal.kept().isPresent() ? !view.historiesAgree() : !view.leaderChanged()));
     }
 
     private static boolean followsAgain(View view) {
-        return view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                && facts.replay().filter(ReplayProgress::streaming).isPresent()
-                && (view.divergence().isEmpty() || hasNotDiverged(view));
+        return view.isStreaming() && (view.divergence().isEmpty() || view.historiesAgree());
     }
 
     /** The refusal that keeps the data now. Kept commits of a stopped server need no new measurement. */
@@ -63,8 +52,8 @@ public final class DataRefusals {
                 .filter(refusal -> refusal.kept()
                         .map(kept -> view.postgres() instanceof PostgresState.Stopped
                                 && DataGate.keepsOnlyCopy(view, kept.range(), kept.syncKey(), true))
-                        .orElseGet(() -> view.now() - refusal.at()
-                                < (refusal.unmeasured() ? REMEASURE_INTERVAL : RECHECK_INTERVAL).toNanos()));
+                        .orElseGet(() -> view.isWithin(
+                                refusal.at(), refusal.unmeasured() ? REMEASURE_INTERVAL : RECHECK_INTERVAL)));
     }
 
     /** The commits for which this member stays stopped. */

@@ -4,7 +4,6 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.FailedWork;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
@@ -69,11 +68,12 @@ public final class ReinitializeQueue {
      * @param decision the last decision of this HA cycle
      */
     public static boolean isAnnounced(View view, Decision decision) {
-        boolean cloning = view.work() instanceof BackgroundWork.Running running && running.task() == Task.CLONE;
         return switch (decision.rule()) {
             case REINITIALIZE_DIVERGED, AUTO_REINITIALIZE, REINITIALIZE_NEXT -> true;
             case REINITIALIZE_QUEUED, AWAIT_HEALTHY_STANDBY, AUTO_REINITIALIZE_LATER, DATA_KEPT -> false;
-            default -> hasAnnounced(view) && (cloning || !(view.postgres() instanceof PostgresState.Running));
+            default ->
+                hasAnnounced(view)
+                        && (view.isRunning(Task.CLONE) || !(view.postgres() instanceof PostgresState.Running));
         };
     }
 
@@ -98,15 +98,13 @@ public final class ReinitializeQueue {
     }
 
     private static List<Member> others(View view) {
-        return view.cluster().members().stream()
-                .filter(member ->
-                        !member.name().equals(view.me()) && !view.cluster().isLedBy(member.name()))
+        return view.otherStandbys()
                 .filter(member -> !member.has(ConditionType.CLONE_FAILS))
                 .toList();
     }
 
     private static boolean isHealthy(View view, Member member) {
-        Optional<Timeline> leaderTimeline = view.cluster().leaderMember().flatMap(Member::timeline);
+        Optional<Timeline> leaderTimeline = view.leaderTimeline();
         return member.isRunning()
                 && !member.replacesData()
                 && member.stuck().isEmpty()
@@ -119,23 +117,18 @@ public final class ReinitializeQueue {
         return others(view).stream()
                 .filter(member -> !isHealthy(view, member) && !member.replacesData())
                 .filter(member -> member.stuck().isEmpty() && member.problem().isEmpty())
-                .filter(member -> member.state()
-                        .filter(ReinitializeQueue::mayBecomeHealthy)
-                        .isPresent())
+                .filter(ReinitializeQueue::mayBecomeHealthy)
                 .map(Member::name)
                 .toList();
     }
 
-    private static boolean mayBecomeHealthy(String state) {
-        return List.of(
-                        MemberState.RUNNING,
-                        MemberState.CREATING_REPLICA,
-                        MemberState.STARTING,
-                        MemberState.RESTARTING,
-                        MemberState.STOPPING,
-                        MemberState.STOPPED)
-                .stream()
-                .map(MemberState::text)
-                .anyMatch(state::equals);
+    private static boolean mayBecomeHealthy(Member member) {
+        return member.isIn(
+                MemberState.RUNNING,
+                MemberState.CREATING_REPLICA,
+                MemberState.STARTING,
+                MemberState.RESTARTING,
+                MemberState.STOPPING,
+                MemberState.STOPPED);
     }
 }

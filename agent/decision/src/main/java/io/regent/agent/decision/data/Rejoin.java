@@ -4,7 +4,6 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DataSource;
 import io.regent.agent.view.Replacement;
 import io.regent.agent.view.Settings;
@@ -73,9 +72,7 @@ public final class Rejoin {
 
     /** Whether a rewind has failed, or would not help. */
     public static boolean rewindFailed(View view) {
-        return view.memory().replication().rewind().failed().isPresent()
-                || rewindChangedNothing(view)
-                || divergedWithinTimeline(view);
+        return view.rewindFailure().isPresent() || rewindChangedNothing(view) || divergedWithinTimeline(view);
     }
 
     /**
@@ -96,9 +93,7 @@ public final class Rejoin {
 
     /** Whether pg_rewind has just succeeded and the timelines still diverge. Repeating it would not help. */
     public static boolean rewindChangedNothing(View view) {
-        return view.work() instanceof BackgroundWork.Succeeded(Task task)
-                && task == Task.REWIND
-                && view.divergence().orElse(null) instanceof Divergence.Diverged;
+        return view.hasSucceeded(Task.REWIND) && view.divergence().orElse(null) instanceof Divergence.Diverged;
     }
 
     /**

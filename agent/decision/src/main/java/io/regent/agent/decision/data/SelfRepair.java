@@ -69,9 +69,7 @@ public final class SelfRepair {
 
     /** Why fetching WAL, a restart or pg_rewind has failed, leaving only a reinitialization; empty while they may still work. */
     public static Optional<String> whyNothingCheaper(View view) {
-        return fetchFailure(view)
-                .or(() -> restartFailure(view))
-                .or(() -> view.memory().replication().rewind().failed());
+        return fetchFailure(view).or(() -> restartFailure(view)).or(() -> view.rewindFailure());
     }
 
     private static Optional<String> fetchFailure(View view) {

@@ -8,7 +8,6 @@ import io.regent.agent.decision.leaderchange.WatchdogArming;
 import io.regent.agent.decision.members.FollowTarget;
 import io.regent.agent.decision.sync.SyncBeforeWriting;
 import io.regent.agent.view.BackgroundWork.Failed;
-import io.regent.agent.view.BackgroundWork.Running;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
@@ -31,7 +30,7 @@ public final class WhileBootstrapping {
         if (!view.memory().server().bootstrapping()) {
             return Decisions.none();
         }
-        if (view.work() instanceof Running) {
+        if (view.isBusy()) {
             return Decisions.waits(Rule.BOOTSTRAPPING);
         }
         if (view.work() instanceof Failed(Task _, String reason)) {

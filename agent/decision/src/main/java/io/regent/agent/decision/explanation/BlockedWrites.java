@@ -1,7 +1,6 @@
 package io.regent.agent.decision.explanation;
 
 import io.regent.agent.decision.sync.WaitingCommits;
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.DiskSpace;
 import io.regent.agent.view.LeaderFault;
@@ -16,7 +15,6 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.PostgresState;
-import io.regent.postgres.ServerFacts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -101,17 +99,11 @@ public final class BlockedWrites {
      * agent does not.
      */
     public static Optional<MemberName> unreachableLeader(View view) {
-        boolean receivesWal = view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                && view.memory()
-                        .replication()
-                        .lastLsn()
-                        .filter(before -> before.compareTo(facts.position().lsn()) < 0)
-                        .isPresent();
         return view.health()
                 .leaderFault()
                 .filter(LeaderFault::isUnreachable)
                 .map(LeaderFault::name)
-                .filter(leader -> view.cluster().isLedBy(leader) && !receivesWal);
+                .filter(leader -> view.cluster().isLedBy(leader) && !view.hasLsnAdvanced());
     }
 
     /** The {@linkplain #unreachableLeader unreachable leader}, unless the DCS shows that it goes on writing. */
@@ -147,8 +139,7 @@ public final class BlockedWrites {
     }
 
     private static Optional<WritesBlocked> stateOfLeader(View view, MemberState state) {
-        boolean demoting = view.work() instanceof BackgroundWork.Running running && running.task() == Task.DEMOTE;
-        if (view.isPrimary() && !demoting && state == MemberState.RUNNING) {
+        if (view.isPrimary() && !view.isRunning(Task.DEMOTE) && state == MemberState.RUNNING) {
             return Optional.empty();
         }
         if (view.lease() instanceof Lease.Unknown && !view.isConfirmedLeader()) {
@@ -207,7 +198,7 @@ public final class BlockedWrites {
      * clients work.
      */
     private static Optional<WritesBlocked> serverAcceptsNoConnections(View view) {
-        if (view.work() instanceof BackgroundWork.Running running && running.task() != Task.PROMOTE) {
+        if (view.isBusy() && !view.isRunning(Task.PROMOTE)) {
             return Optional.empty();
         }
         if (view.postgres() instanceof PostgresState.Unresponsive server && server.stopRequested()) {

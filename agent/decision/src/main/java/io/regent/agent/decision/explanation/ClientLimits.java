@@ -4,7 +4,6 @@ import io.regent.agent.view.View;
 import io.regent.dcs.ConditionType;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.ClientAccess;
-import io.regent.postgres.PostgresState;
 import io.regent.postgres.ServerFacts;
 import java.util.Optional;
 
@@ -39,6 +38,6 @@ public final class ClientLimits {
     }
 
     private static Optional<ClientAccess> access(View view) {
-        return view.postgres() instanceof PostgresState.Running(ServerFacts facts) ? facts.clients() : Optional.empty();
+        return view.facts().flatMap(ServerFacts::clients);
     }
 }

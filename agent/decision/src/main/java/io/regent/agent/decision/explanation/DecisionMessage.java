@@ -12,9 +12,7 @@ import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.LoginFailure;
-import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
-import io.regent.postgres.ServerFacts;
 import io.regent.watchdog.WatchdogState;
 import java.time.Duration;
 import java.util.Optional;
@@ -40,12 +38,10 @@ public final class DecisionMessage {
         boolean wasEligible = !view.paused()
                 && view.settings().tags().allowsPromotion()
                 && SyncEligibility.mayBeNextLeader(view, view.me());
-        return view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                        && facts.role() == Role.STANDBY
-                        && wasEligible
-                        && view.leaderChanged()
-                ? view.cluster().leaderMember().flatMap(leader -> RuleDetails.whyPreferred(view, facts, leader))
-                : Optional.empty();
+        return view.factsAs(Role.STANDBY)
+                .filter(_ -> wasEligible && view.leaderChanged())
+                .flatMap(facts ->
+                        view.cluster().leaderMember().flatMap(leader -> RuleDetails.whyPreferred(view, facts, leader)));
     }
 
     /** The message of the rule, with its placeholders filled in from the view. */

@@ -18,7 +18,6 @@ import io.regent.cluster.PromotionObstacle;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.Divergence;
-import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.ShutdownCheckpoint;
@@ -42,7 +41,7 @@ public final class Explainer {
     }
 
     private static List<MemberFinding> findings(View view, Decision decision) {
-        Optional<ServerFacts> standby = standby(view);
+        Optional<ServerFacts> standby = view.factsAs(Role.STANDBY);
         if (view.lease() instanceof Lease.Vacant && standby.isPresent()) {
             return race(view, standby.orElseThrow(), decision).toList();
         }
@@ -58,15 +57,9 @@ public final class Explainer {
                 .toList();
     }
 
-    private static Optional<ServerFacts> standby(View view) {
-        return view.postgres() instanceof PostgresState.Running(ServerFacts facts) && facts.role() == Role.STANDBY
-                ? Optional.of(facts)
-                : Optional.empty();
-    }
-
     /** The findings while the lease is vacant: whether this standby may acquire it, and how much WAL the peers have. */
     private static Stream<MemberFinding> race(View view, ServerFacts facts, Decision decision) {
-        Optional<FailoverRequest> request = Candidacy.request(view);
+        Optional<FailoverRequest> request = view.dueFailoverRequest();
         List<MemberFinding> checks = Stream.of(
                         Candidacy.exclusions(view).map(rule -> refused(view, rule)),
                         request.isPresent()
@@ -180,11 +173,7 @@ public final class Explainer {
                                 Rejoin.divergedWithinTimeline(view)
                                         ? "pg_rewind cannot help: it does not detect divergence within one timeline ID"
                                         : "pg_rewind is not retried: "
-                                                + view.memory()
-                                                        .replication()
-                                                        .rewind()
-                                                        .failed()
-                                                        .orElse("it succeeded but changed nothing")),
+                                                + view.rewindFailure().orElse("it succeeded but changed nothing")),
                         unless(
                                 Rejoin.isSourceReady(view, historySource.orElseThrow()),
                                 "pg_rewind waits for %s to run and to write its checkpoint after the promotion"

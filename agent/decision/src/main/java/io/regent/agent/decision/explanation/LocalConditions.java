@@ -6,6 +6,7 @@ import static io.regent.dcs.ConditionType.STREAM_STALLED;
 import static io.regent.dcs.ConditionType.STUCK;
 
 import io.regent.agent.decision.data.ReinitializeQueue;
+import io.regent.agent.decision.outage.CrashRestarts;
 import io.regent.agent.decision.outage.Episodes;
 import io.regent.agent.decision.outage.OutageEvidence;
 import io.regent.agent.decision.server.StuckStandby;
@@ -63,11 +64,9 @@ public final class LocalConditions {
     /** Each crash ends all sessions, and the server looks healthy between two of them. Crashes in quick succession may be counted as one. */
     private static Stream<Condition> repeatedCrashes(View view) {
         Duration window = view.settings().fencing().crashes().window();
-        long restarts = view.memory().server().crashes().startedAt().stream()
-                .filter(at -> view.now() - at < window.toNanos())
-                .count();
-        long crashes =
-                Math.max(restarts, Episodes.recent(view, Outage.CRASH_RECOVERY).count());
+        long crashes = Math.max(
+                CrashRestarts.recentRestarts(view),
+                Episodes.recent(view, Outage.CRASH_RECOVERY).count());
         return when(
                         crashes >= REPORTED_CRASHES,
                         ConditionType.REPEATED_CRASHES,

@@ -127,9 +127,8 @@ public final class MemberProblem {
      * member is already being reinitialized.
      */
     private static Optional<String> failure(View view) {
-        boolean isCloning = view.work() instanceof BackgroundWork.Running work && work.task() == Task.CLONE;
         return FailedWork.current(view)
-                .filter(failedWork -> !(isCloning && failedWork.task() == Task.REWIND))
+                .filter(failedWork -> !(view.isRunning(Task.CLONE) && failedWork.task() == Task.REWIND))
                 .map(failedWork -> failedWork.describe(view) + AutoReinitialize.refusalText(view));
     }
 }

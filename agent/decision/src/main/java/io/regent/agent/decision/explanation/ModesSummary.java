@@ -1,11 +1,11 @@
 package io.regent.agent.decision.explanation;
 
+import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.view.FailsafeVotes;
 import io.regent.agent.view.Settings;
 import io.regent.agent.view.View;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
-import io.regent.dcs.Versioned;
 import io.regent.watchdog.WatchdogState;
 import java.util.Map;
 import java.util.Optional;
@@ -17,9 +17,7 @@ final class ModesSummary {
     private ModesSummary() {}
 
     static void facts(View view, Map<String, String> facts) {
-        view.cluster()
-                .sync()
-                .map(Versioned::value)
+        Synchronous.syncKey(view)
                 .ifPresent(syncState -> facts.put("every commit is with", membersWithAllCommits(syncState)));
         failsafe(view).ifPresent(text -> facts.put("failsafe mode", text));
         view.settings().standbyCluster().ifPresent(remote -> facts.put("replicates", remote(remote)));
@@ -50,8 +48,7 @@ final class ModesSummary {
                         .collect(Collectors.joining("; ")));
             case FailsafeVotes.Superseded _ -> Optional.of("not needed, the DCS has renewed the leader lease");
             case FailsafeVotes.NotAsked _ ->
-                view.notice()
-                        .filter(notice -> notice.isActiveAt(view.now()))
+                view.activeNotice()
                         .map(notice -> "active, this member accepts %s as the primary without the DCS"
                                 .formatted(notice.leader().name()));
         };

@@ -15,6 +15,7 @@ import io.regent.agent.decision.race.RaceBackoff;
 import io.regent.agent.decision.race.UnfencedPrimary;
 import io.regent.agent.decision.server.StandbyRestartQueue;
 import io.regent.agent.decision.sync.LostWal;
+import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.decision.sync.WaitingCommits;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DataRefusal;
@@ -30,7 +31,6 @@ import io.regent.dcs.Fitness;
 import io.regent.dcs.Initialization;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.Versioned;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.PostgresState;
@@ -57,12 +57,7 @@ final class RuleDetails {
             case LAGGING, RACE_DESPITE_LAG -> lag(view);
             case BEHIND_TIMELINE, RELEASE_BEHIND_TIMELINE, OLD_PRIMARY, PAUSED_SUPERSEDED -> timelines(view);
             case PEER_AHEAD, PEER_PREFERRED, PEER_HAS_SLOTS, PEER_IN_SITE -> describeBetterCandidate(view, rule);
-            case RACE_LATER ->
-                facts(view)
-                                .filter(facts -> RaceBackoff.receivesWal(view, facts))
-                                .isPresent()
-                        ? "wal position moved since last heart beat loop"
-                        : "";
+            case RACE_LATER -> RaceBackoff.receivesWal(view) ? "wal position moved since last heart beat loop" : "";
             case PRIMARY_ALIVE, ANOTHER_PRIMARY, RELEASE_PRIMARY_ALIVE -> primaries(view);
             case UNFENCED_PRIMARY ->
                 "start the agent on %s, or stop PostgreSQL there"
@@ -101,10 +96,8 @@ final class RuleDetails {
             case DATA_KEPT ->
                 DataRefusals.current(view).map(DataRefusal::reason).orElse("");
             case AUTO_REINITIALIZE_LATER -> AutoReinitialize.obstacle(view).orElse("");
-            case START_UNREWOUND, DIVERGED_STAYS_STOPPED ->
-                view.memory().replication().rewind().failed().orElse("");
-            case DIVERGED_STANDBY ->
-                view.memory().replication().rewind().failed().orElseGet(() -> comparisonResult(view));
+            case START_UNREWOUND, DIVERGED_STAYS_STOPPED -> view.rewindFailure().orElse("");
+            case DIVERGED_STANDBY -> view.rewindFailure().orElseGet(() -> comparisonResult(view));
             case RETRY_LATER ->
                 FailedWork.current(view)
                         .map(failedWork -> failedWork.describe(view))
@@ -149,7 +142,7 @@ final class RuleDetails {
     }
 
     private static String lag(View view) {
-        return facts(view)
+        return view.facts()
                 .flatMap(facts -> Candidacy.lag(view, facts))
                 .map(lag -> "%s; the last leader published %s"
                         .formatted(lag.describe(), view.cluster().failoverReferenceLsn()))
@@ -209,11 +202,8 @@ final class RuleDetails {
      * queried it in a leader race, because a demoted leader can name its successor.
      */
     static Optional<String> whyPreferred(View view, ServerFacts facts, Member leader) {
-        Lsn published = view.memory()
-                .leadership()
-                .lastWithLeader()
-                .map(before -> before.status().optime())
-                .orElse(Lsn.NONE);
+        Lsn published =
+                view.lastWithLeader().map(before -> before.status().optime()).orElse(Lsn.NONE);
         if (published.isAfter(facts.position().lsn())) {
             return Optional.of(ahead(leader.name()));
         }
@@ -244,19 +234,11 @@ final class RuleDetails {
                 .orElseGet(() -> peer.position().toString());
     }
 
-    private static Optional<ServerFacts> facts(View view) {
-        return view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                ? Optional.of(facts)
-                : Optional.empty();
-    }
-
     /** Describes which members have all acknowledged commits, and how much WAL this member has. */
     private static String syncEligibility(View view) {
         Optional<String> local =
-                facts(view).map(facts -> describeWal(view, facts.position().lsn(), Optional.of(facts.timeline())));
-        return view.cluster()
-                .sync()
-                .map(Versioned::value)
+                view.facts().map(facts -> describeWal(view, facts.position().lsn(), Optional.of(facts.timeline())));
+        return Synchronous.syncKey(view)
                 .map(syncState -> "all acknowledged commits are on %s of %s; this member %s"
                         .formatted(
                                 syncState.quorum() == 0
@@ -298,7 +280,7 @@ final class RuleDetails {
                             view.timeline().orElseThrow(),
                             NewerHistory.newestTimeline(view).orElseThrow());
         }
-        return facts(view)
+        return view.facts()
                 .filter(facts -> NewerHistory.isPublishedLsnAhead(view, facts.position()))
                 .map(facts -> "my WAL ends at %s, the last leader published %s"
                         .formatted(
@@ -307,8 +289,8 @@ final class RuleDetails {
     }
 
     private static String describeBetterCandidate(View view, Rule rule) {
-        Optional<MemberName> demotedLeader = Candidacy.request(view).flatMap(FailoverRequest::leader);
-        return facts(view).stream()
+        Optional<MemberName> demotedLeader = view.dueFailoverRequest().flatMap(FailoverRequest::leader);
+        return view.facts().stream()
                 .flatMap(facts -> queriedPeers(view)
                         .flatMap(peers -> peers.answers().keySet().stream()
                                 .filter(member -> Candidacy.whyPeerIsBetter(view, facts, peers, member, demotedLeader)

@@ -67,13 +67,14 @@ final class ViewSummary {
     /** The inputs that change continuously, such as LSNs and durations. */
     static SequencedMap<String, String> figures(View view) {
         var figures = new LinkedHashMap<String, String>();
-        describeLsn(view.postgres()).ifPresent(lsn -> figures.put("position", lsn));
-        if (view.postgres() instanceof PostgresState.Running(ServerFacts facts)) {
-            facts.replay()
-                    .flatMap(ReplayProgress::replayedAt)
-                    .ifPresent(time ->
-                            figures.put("last replayed commit", time.toInstant().toString()));
-        }
+        view.facts()
+                .map(facts -> facts.position().lsn().toString())
+                .or(() -> view.control().map(control -> "checkpoint " + control.checkpoint()))
+                .ifPresent(lsn -> figures.put("position", lsn));
+        view.replay()
+                .flatMap(ReplayProgress::replayedAt)
+                .ifPresent(time ->
+                        figures.put("last replayed commit", time.toInstant().toString()));
         Lsn published = view.cluster().status().optime();
         if (!published.equals(Lsn.NONE)) {
             figures.put("last published by a leader", published.toString());
@@ -138,25 +139,8 @@ final class ViewSummary {
     }
 
     private static String running(ServerFacts facts) {
-        String streaming = facts.role() == Role.STANDBY
-                ? facts.replay().filter(ReplayProgress::streaming).isPresent() ? ", streaming" : ", not streaming"
-                : "";
+        String streaming = facts.role() == Role.STANDBY ? facts.isStreaming() ? ", streaming" : ", not streaming" : "";
         return "%s on timeline %s%s".formatted(lower(facts.role()), facts.timeline(), streaming);
-    }
-
-    private static Optional<String> describeLsn(PostgresState postgres) {
-        return switch (postgres) {
-            case PostgresState.Running(ServerFacts facts) ->
-                Optional.of(facts.position().lsn().toString());
-            case PostgresState.Stopped(ControlData control) -> checkpoint(control);
-            case PostgresState.Starting(ControlData control, var _) -> checkpoint(control);
-            case PostgresState.Unresponsive server -> checkpoint(server.control());
-            case PostgresState.NoData _, PostgresState.UnreadableData _, PostgresState.Unfinished _ -> Optional.empty();
-        };
-    }
-
-    private static Optional<String> checkpoint(ControlData control) {
-        return Optional.of("checkpoint " + control.checkpoint());
     }
 
     private static Optional<String> work(BackgroundWork work) {

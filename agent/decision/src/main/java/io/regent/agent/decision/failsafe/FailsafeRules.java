@@ -71,10 +71,8 @@ public final class FailsafeRules {
                 || (view.postgres() instanceof PostgresState.Running && !view.isPrimary());
         boolean acceptedAnotherPrimary = view.lease() instanceof Lease.Claimed
                 && cannotAcceptWrites
-                && view.notice().filter(notice -> notice.isActiveAt(view.now())).isPresent();
-        return acceptedAnotherPrimary
-                ? Decisions.of(new Action.ReleaseLease(Optional.empty()), Rule.RELEASE_TO_FAILSAFE_PRIMARY)
-                : Decisions.none();
+                && view.activeNotice().isPresent();
+        return acceptedAnotherPrimary ? Decisions.releasesLease(Rule.RELEASE_TO_FAILSAFE_PRIMARY) : Decisions.none();
     }
 
     /** Why this standby may not take a vacant lease; empty when it may. */

@@ -5,9 +5,7 @@ import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.postgres.PostgresState.Running;
 import io.regent.postgres.Role;
-import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SlotName;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -25,8 +23,7 @@ public final class FailsafeTopology {
     public static Optional<SortedMap<String, String>> toPublish(View view) {
         boolean leads = view.settings().failsafe()
                 && view.lease() instanceof Lease.Held
-                && view.postgres() instanceof Running(ServerFacts facts)
-                && facts.role() == Role.PRIMARY;
+                && view.factsAs(Role.PRIMARY).isPresent();
         return leads ? Optional.of(wanted(view)).filter(topology -> needsWrite(view, topology)) : Optional.empty();
     }
 

@@ -121,12 +121,7 @@ public final class EarlyLeaseRelease {
     }
 
     private static Optional<Decision> withoutSuccessor(View view) {
-        boolean timedOut = view.memory()
-                .leadership()
-                .successorAwaitedSince()
-                .filter(since -> view.now() - since >= LAST_WAL_TIMEOUT.toNanos())
-                .isPresent();
-        return timedOut
+        return view.hasLasted(view.memory().leadership().successorAwaitedSince(), LAST_WAL_TIMEOUT)
                 ? Decisions.of(new Action.ClearFailover(), Rule.CANCEL_SWITCHOVER)
                 : Decisions.rechecksWithin(POLL_INTERVAL, Rule.AWAIT_SUCCESSOR);
     }
@@ -241,11 +236,7 @@ public final class EarlyLeaseRelease {
     }
 
     private static Rule waitingRule(View view) {
-        boolean toStandbyCluster = view.memory()
-                .server()
-                .demoting()
-                .filter(Demotion.TO_STANDBY_CLUSTER::equals)
-                .isPresent();
+        boolean toStandbyCluster = view.memory().server().demoting().equals(Optional.of(Demotion.TO_STANDBY_CLUSTER));
         if (view.stopping()) {
             return Rule.STOPPING;
         }

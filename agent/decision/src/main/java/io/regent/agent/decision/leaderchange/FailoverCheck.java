@@ -42,7 +42,7 @@ public enum FailoverCheck {
     /** Queries the peers if that is needed, and then returns the decision for a possible failover; empty if none is possible. */
     public Optional<Decision> then(View view, Supplier<Optional<Decision>> whenPossible) {
         return switch (this) {
-            case UNKNOWN -> Decisions.of(new Action.QueryPeers(MemberSelection.others(view)), Rule.CHECK_CANDIDATES);
+            case UNKNOWN -> MemberSelection.query(view, Rule.CHECK_CANDIDATES);
             case YES -> whenPossible.get();
             case NO -> Decisions.none();
         };

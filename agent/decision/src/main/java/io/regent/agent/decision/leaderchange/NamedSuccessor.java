@@ -8,11 +8,8 @@ import io.regent.agent.decision.members.MemberSelection;
 import io.regent.agent.decision.sync.SyncEligibility;
 import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.view.View;
-import io.regent.dcs.Cluster;
 import io.regent.dcs.FailoverRequest;
-import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.MemberRole;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.ShutdownCheckpoint;
 import io.regent.postgres.wal.WalPosition;
@@ -111,7 +108,7 @@ public final class NamedSuccessor {
                         .filter(request ->
                                 request.candidate().filter(view.me()::equals).isPresent())
                         .filter(request ->
-                                request.leader().isPresent() && request.leader().equals(lastLeader(view)))
+                                request.leader().isPresent() && request.leader().equals(view.lastLeader()))
                         .flatMap(FailoverRequest::finalLsn)
                         .filter(end -> end.timeline().equals(facts.timeline()) && end.compareTo(facts.position()) <= 0)
                         .isPresent()
@@ -123,16 +120,14 @@ public final class NamedSuccessor {
      * nothing to wait for, and with synchronous replication, where the first commit needs a standby.
      */
     public static Optional<Decision> awaitPromotion(View view, Duration atMost) {
-        boolean promoted = view.cluster()
-                .leaderMember()
-                .flatMap(Member::role)
-                .filter(MemberRole::isLeader)
-                .isPresent();
         Optional<Long> since = view.leaderChanged()
                 ? Optional.of(view.now())
                 : view.memory().leadership().promotionAwaitedSince();
         return since.map(waitStart -> atMost.minusNanos(view.now() - waitStart))
-                .filter(left -> left.isPositive() && !promoted && view.wantsPrimary() && !Synchronous.commitsWait(view))
+                .filter(left -> left.isPositive()
+                        && !MemberSelection.isLeaderPromoted(view)
+                        && view.wantsPrimary()
+                        && !Synchronous.commitsWait(view))
                 .flatMap(left -> idleDuringPromotion(view, left, Rule.AWAIT_PROMOTION));
     }
 
@@ -154,9 +149,5 @@ public final class NamedSuccessor {
         return Synchronous.commitsWait(view)
                 ? Decisions.rechecksWithin(atMost, rule)
                 : Decisions.of(new Action.SuspendWatch(atMost), rule);
-    }
-
-    private static Optional<MemberName> lastLeader(View view) {
-        return view.memory().leadership().lastWithLeader().flatMap(Cluster::leader);
     }
 }

@@ -12,7 +12,6 @@ import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ServerFacts;
-import io.regent.postgres.WalSender;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -57,12 +56,8 @@ public final class StreamingCandidates {
     }
 
     private static Optional<Decision> waitOrRefuse(View view, Rule waiting, Rule refusal) {
-        boolean timedOut = view.memory()
-                .leadership()
-                .successorAwaitedSince()
-                .filter(since -> view.now() - since >= ReconnectingStandbys.RECONNECT_TIMEOUT.toNanos())
-                .isPresent();
-        return timedOut
+        return view.hasLasted(
+                        view.memory().leadership().successorAwaitedSince(), ReconnectingStandbys.RECONNECT_TIMEOUT)
                 ? Decisions.of(new Action.ClearFailover(), refusal)
                 : Decisions.rechecksWithin(POLL_INTERVAL, waiting);
     }
@@ -73,18 +68,11 @@ public final class StreamingCandidates {
      * @param maxHops the maximum number of intermediate standbys
      */
     private static boolean streams(ServerFacts facts, Peers.Asked peers, MemberName member, int maxHops) {
-        return streamsDirectly(facts, member)
+        return ReconnectingStandbys.streams(facts, member)
                 || (maxHops > 0
                         && peers.of(member)
                                 .flatMap(peer -> peer.tags().replicatefrom())
                                 .filter(upstream -> streams(facts, peers, upstream, maxHops - 1))
                                 .isPresent());
-    }
-
-    /** Whether the member streams directly from this server. */
-    static boolean streamsDirectly(ServerFacts facts, MemberName member) {
-        return facts.senders().stream()
-                .filter(WalSender::isStreaming)
-                .anyMatch(sender -> sender.servesMember(member.value()));
     }
 }

@@ -65,7 +65,7 @@ public final class SwitchoverRequest {
             return Decisions.of(new Action.ClearFailover(), Rule.REQUEST_NEEDS_CANDIDATE);
         }
         return switch (FailoverCheck.possible(view, request)) {
-            case UNKNOWN -> Decisions.of(new Action.QueryPeers(MemberSelection.others(view)), Rule.CHECK_REQUEST);
+            case UNKNOWN -> MemberSelection.query(view, Rule.CHECK_REQUEST);
             case YES -> demoteOrRelease(view, request);
             case NO -> Decisions.of(new Action.ClearFailover(), Rule.REQUEST_IMPOSSIBLE);
         };

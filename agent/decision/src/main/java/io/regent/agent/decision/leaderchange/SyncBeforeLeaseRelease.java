@@ -6,20 +6,16 @@ import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.members.MemberSelection;
 import io.regent.agent.decision.sync.StreamingStandby;
-import io.regent.agent.decision.sync.SyncAtPromotion;
 import io.regent.agent.decision.sync.SyncBeforeWriting;
 import io.regent.agent.decision.sync.SyncChange;
 import io.regent.agent.decision.sync.SyncSites;
 import io.regent.agent.decision.sync.SyncStep;
 import io.regent.agent.decision.sync.Synchronous;
-import io.regent.agent.view.BackgroundWork;
-import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
-import io.regent.postgres.PostgresState.Running;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.WalPosition;
@@ -43,7 +39,7 @@ public final class SyncBeforeLeaseRelease {
     /** Whether the sync key names this member as the leader while PostgreSQL is still in recovery. */
     public static boolean applies(View view) {
         return Synchronous.isOn(view)
-                && recovering(view).isPresent()
+                && view.factsAs(Role.STANDBY).isPresent()
                 && syncStateOfThisLeader(view).isPresent();
     }
 
@@ -55,14 +51,13 @@ public final class SyncBeforeLeaseRelease {
      */
     public static Optional<Decision> decide(View view, Supplier<Optional<Decision>> whenEligible) {
         return switch (view.peers()) {
-            case Peers.NotAsked _ ->
-                Decisions.of(new Action.QueryPeers(MemberSelection.others(view)), Rule.CHECK_CANDIDATES);
+            case Peers.NotAsked _ -> MemberSelection.query(view, Rule.CHECK_CANDIDATES);
             case Peers.Asked peers -> decide(view, peers, whenEligible);
         };
     }
 
     private static Optional<Decision> decide(View view, Peers.Asked peers, Supplier<Optional<Decision>> whenEligible) {
-        ServerFacts facts = recovering(view).orElseThrow();
+        ServerFacts facts = view.factsAs(Role.STANDBY).orElseThrow();
         List<MemberName> membersWithAllWal = membersWithAllWal(view, peers, facts);
         if (membersWithAllWal.isEmpty() || view.answers().sync().failed()) {
             return Decisions.none();
@@ -92,7 +87,7 @@ public final class SyncBeforeLeaseRelease {
         boolean changedNow = !view.answers().sync().given().isEmpty();
         boolean commitsMayNotWait =
                 Synchronous.isPending(view) && !Synchronous.settings(view).strict();
-        return commitsMayNotWait || (changedNow && view.work() instanceof BackgroundWork.Running)
+        return commitsMayNotWait || (changedNow && view.isBusy())
                 ? Decisions.none()
                 : Decisions.of(new Action.WriteSync(Optional.of(syncState)), Rule.SYNC_BEFORE_RELEASE);
     }
@@ -110,22 +105,11 @@ public final class SyncBeforeLeaseRelease {
                 .map(Member::name)
                 .filter(member -> fit.contains(member) && SyncSites.allows(view, member))
                 .filter(member ->
-                        peers.of(member).filter(peer -> hasAllWal(peer, end)).isPresent())
+                        peers.of(member).filter(peer -> peer.hasAllWal(end)).isPresent())
                 .toList();
     }
 
-    /** Whether the peer has all WAL up to {@code end}. An LSN on a different or unknown timeline cannot be compared. */
-    private static boolean hasAllWal(PeerAnswer.Reached peer, WalPosition end) {
-        return peer.timeline().filter(end.timeline()::equals).isPresent() && peer.compareTo(end) >= 0;
-    }
-
     private static Optional<SyncState> syncStateOfThisLeader(View view) {
-        return Synchronous.syncKey(view).filter(stored -> SyncAtPromotion.isLeader(stored, view.me()));
-    }
-
-    private static Optional<ServerFacts> recovering(View view) {
-        return view.postgres() instanceof Running(ServerFacts facts) && facts.role() == Role.STANDBY
-                ? Optional.of(facts)
-                : Optional.empty();
+        return Synchronous.syncKey(view).filter(stored -> stored.isLeader(view.me()));
     }
 }

@@ -1,5 +1,9 @@
 package io.regent.agent.decision.members;
 
+import io.regent.agent.decision.Action;
+import io.regent.agent.decision.Decision;
+import io.regent.agent.decision.Decisions;
+import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.failsafe.FailsafeTopology;
 import io.regent.agent.view.View;
 import io.regent.dcs.Cluster;
@@ -28,9 +32,7 @@ public final class MemberSelection {
     public static SortedSet<MemberName> others(View view) {
         var others = new TreeSet<MemberName>();
         Stream.concat(
-                        view.memory().leadership().lastWithLeader().stream()
-                                .map(Cluster::members)
-                                .flatMap(List::stream),
+                        view.lastWithLeader().stream().map(Cluster::members).flatMap(List::stream),
                         view.cluster().members().stream())
                 .filter(member -> member.apiUrl().isPresent())
                 .map(Member::name)
@@ -42,32 +44,37 @@ public final class MemberSelection {
         return others;
     }
 
+    /** The question to all {@link #others}. */
+    public static Optional<Decision> query(View view, Rule rule) {
+        return Decisions.of(new Action.QueryPeers(others(view)), rule);
+    }
+
     /**
      * Whether another member is bootstrapping the cluster now, according to both the initialize key and its member key. An initialize key without
      * such a member was left by an interrupted bootstrap.
      */
     public static boolean isAnotherBootstrapping(View view) {
         return view.cluster().initialization() instanceof Initialization.InProgress
-                && view.cluster().members().stream()
-                        .filter(member -> !member.name().equals(view.me()))
-                        .anyMatch(MemberSelection::mayBeBootstrapping);
+                && view.otherMembers().anyMatch(MemberSelection::mayBeBootstrapping);
     }
 
     private static boolean mayBeBootstrapping(Member member) {
-        boolean runsPrimary = member.isRunning()
-                && member.role().filter(MemberRole.PRIMARY::equals).isPresent();
-        return runsPrimary
-                || member.state()
-                        .filter(List.of(
-                                MemberState.INITDB.text(),
-                                MemberState.CUSTOM_BOOTSTRAP.text(),
-                                MemberState.BOOTSTRAP_STARTING.text())::contains)
-                        .isPresent();
+        return member.isRunningPrimary()
+                || member.isIn(MemberState.INITDB, MemberState.CUSTOM_BOOTSTRAP, MemberState.BOOTSTRAP_STARTING);
     }
 
     /** The leader, unless it is this member. Callers remove no data without one, because this member may have the newest data. */
     public static Optional<MemberName> leader(View view) {
         return view.cluster().leader().filter(name -> !name.equals(view.me()));
+    }
+
+    /** Whether the leader's member key shows that its promotion is complete. */
+    public static boolean isLeaderPromoted(View view) {
+        return view.cluster()
+                .leaderMember()
+                .flatMap(Member::role)
+                .filter(MemberRole::isLeader)
+                .isPresent();
     }
 
     /**

@@ -55,19 +55,15 @@ public final class NewerHistory {
 
     /** The newest timeline in the history key, the other member keys and the peers' responses. */
     public static Optional<Timeline> newestTimeline(View view) {
-        return Stream.of(fromHistoryKey(view), fromMemberKeys(view), fromPeerResponses(view))
+        return Stream.of(view.cluster().history().current().stream(), fromMemberKeys(view), fromPeerResponses(view))
                 .flatMap(timelines -> timelines)
                 .max(Comparator.naturalOrder());
     }
 
     /** Whether a leader has published an LSN beyond {@code end} on the same timeline. */
     public static boolean isPublishedLsnAhead(View view, WalPosition end) {
-        boolean current = view.cluster()
-                .history()
-                .current()
-                .map(end.timeline()::equals)
-                .orElse(end.timeline().equals(Timeline.FIRST));
-        return current && view.cluster().status().optime().isAfter(end.lsn());
+        return end.timeline().equals(view.publishedTimeline())
+                && view.cluster().status().optime().isAfter(end.lsn());
     }
 
     /** Whether {@code end} is more than {@code maximum_lag_on_failover} behind the LSN that counts in a failover. */
@@ -79,13 +75,8 @@ public final class NewerHistory {
                 .isPresent();
     }
 
-    private static Stream<Timeline> fromHistoryKey(View view) {
-        return view.cluster().history().current().stream();
-    }
-
     private static Stream<Timeline> fromMemberKeys(View view) {
-        return view.cluster().members().stream()
-                .filter(member -> !member.name().equals(view.me()))
+        return view.otherMembers()
                 .filter(member -> member.walLsn()
                         .filter(end -> exceedsMaximumLag(view, end))
                         .isEmpty())

@@ -17,7 +17,7 @@ public final class Sites {
                 ? view.settings().site()
                 : view.cluster()
                         .member(member)
-                        .or(() -> lastClusterWithLeader(view).flatMap(cluster -> cluster.member(member)))
+                        .or(() -> view.lastWithLeader().flatMap(cluster -> cluster.member(member)))
                         .flatMap(Member::site);
     }
 
@@ -26,9 +26,7 @@ public final class Sites {
         return view.cluster()
                 .status()
                 .currentSite()
-                .or(() -> lastClusterWithLeader(view)
-                        .flatMap(Cluster::leaderMember)
-                        .flatMap(Member::site));
+                .or(() -> view.lastWithLeader().flatMap(Cluster::leaderMember).flatMap(Member::site));
     }
 
     /** Whether the member is in the site that a switchover asks for or, without such a request, in the last leader's. */
@@ -42,9 +40,5 @@ public final class Sites {
     public static boolean satisfies(View view, MemberName member, Optional<FailoverRequest> request) {
         Optional<String> wanted = request.flatMap(FailoverRequest::site);
         return wanted.isEmpty() || wanted.equals(of(view, member));
-    }
-
-    private static Optional<Cluster> lastClusterWithLeader(View view) {
-        return view.memory().leadership().lastWithLeader();
     }
 }

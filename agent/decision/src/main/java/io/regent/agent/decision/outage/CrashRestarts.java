@@ -12,7 +12,6 @@ import io.regent.agent.view.Outage;
 import io.regent.agent.view.View;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresState;
-import io.regent.postgres.Role;
 import io.regent.settings.FencingSettings;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +37,7 @@ public final class CrashRestarts {
     public static boolean hasCrashed(View view) {
         return view.postgres() instanceof PostgresState.Stopped(ControlData control)
                 && control.isFromPrimary()
-                && view.memory().server().lastRole().equals(Optional.of(Role.PRIMARY))
+                && view.wasPrimary()
                 && !view.memory().server().walInDoubt()
                 && view.answers().walEnd().isEmpty();
     }
@@ -54,16 +53,20 @@ public final class CrashRestarts {
     /** Whether a restart is due, but the restarts have used up {@code crash_budget}, or it would be delayed. */
     static boolean exceedBudget(View view) {
         FencingSettings.CrashBudget budget = view.settings().fencing().crashes();
-        long crashes = attempts(view).stream()
-                .filter(at -> view.now() - at < budget.window().toNanos())
-                .count();
         boolean isDue = hasCrashed(view)
                 && view.wantsPrimary()
                 && !view.memory().server().releasingLease()
-                && !(view.work() instanceof BackgroundWork.Running || view.work() instanceof BackgroundWork.Failed);
+                && !(view.isBusy() || view.work() instanceof BackgroundWork.Failed);
         return isDue
                 && budget.allowed() > 0
-                && (crashes >= budget.allowed() || backoffLeft(view).isPositive());
+                && (recentRestarts(view) >= budget.allowed()
+                        || backoffLeft(view).isPositive());
+    }
+
+    /** How often the primary was restarted within {@code crash_window}. */
+    public static long recentRestarts(View view) {
+        Duration window = view.settings().fencing().crashes().window();
+        return attempts(view).stream().filter(at -> view.isWithin(at, window)).count();
     }
 
     private static Duration backoffLeft(View view) {

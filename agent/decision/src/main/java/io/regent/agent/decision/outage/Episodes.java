@@ -58,12 +58,12 @@ public final class Episodes {
                 .filter(episode -> !current.equals(Optional.of(episode)))
                 .filter(episode -> switch (outage) {
                     case CRASH_RECOVERY, DEMOTED_REPEATEDLY ->
-                        isWithin(
-                                view,
-                                episode,
+                        view.isWithin(
+                                episode.since(),
                                 view.settings().fencing().crashes().window());
                     case SESSIONS_FAIL, CRASHED_REPEATEDLY ->
-                        current.isEmpty() && (isWithin(view, episode, LOAD_MEMORY) || hasMovedToLeader(view, outage));
+                        current.isEmpty()
+                                && (view.isWithin(episode.since(), LOAD_MEMORY) || hasMovedToLeader(view, outage));
                     default -> false;
                 })
                 .map(episode -> new Episode(outage, episode.since(), false, episode.confirmed()));
@@ -73,17 +73,8 @@ public final class Episodes {
     /** Whether the outage goes on, and has lasted that long. */
     public static boolean hasLasted(View view, Outage outage, Duration time) {
         return current(view, outage)
-                .filter(episode -> !isWithin(view, episode, time))
+                .filter(episode -> !view.isWithin(episode.since(), time))
                 .isPresent();
-    }
-
-    /** Whether this HA cycle has failed to reach the DCS. */
-    public static boolean lacksDcs(View view) {
-        return view.dcs() instanceof DcsView.Unreachable || view.lease() instanceof Lease.Unknown;
-    }
-
-    private static boolean isWithin(View view, Episode episode, Duration time) {
-        return view.now() - episode.since() < time.toNanos();
     }
 
     /** If the former primary forgot its outage while its successor still has it, the lease would move on once an hour. */
@@ -123,7 +114,7 @@ public final class Episodes {
             case DISK_HANGS, NO_RESPONSE, DISK_FULL -> false;
             case CRASHED_REPEATEDLY -> view.cluster().isLedBy(view.me()) && CrashRestarts.exceedBudget(view);
             case DEMOTED_REPEATEDLY ->
-                lacksDcs(view) && !view.isConfirmedLeader() && view.cluster().isLedBy(view.me());
+                view.lacksDcs() && !view.isConfirmedLeader() && view.cluster().isLedBy(view.me());
             case NOT_PRIMARY -> isLeaseUnused(view);
             case CRASH_RECOVERY -> isInCrashRecovery(view);
             case SESSIONS_FAIL ->
@@ -198,8 +189,7 @@ public final class Episodes {
     }
 
     private static boolean allStandbysReport(View view, ConditionType type) {
-        List<Member> standbys =
-                OutageLimits.others(view).filter(Member::isRunning).toList();
+        List<Member> standbys = view.otherMembers().filter(Member::isRunning).toList();
         return !standbys.isEmpty() && standbys.stream().allMatch(member -> member.has(type, view.me()));
     }
 

@@ -82,13 +82,11 @@ public final class LeaderOutage {
      * lease stays vacant for {@code ttl}, and for at least 20 seconds, because the others may be deferring too.
      */
     public static boolean defersToOthers(View view) {
-        boolean withinWaitForOthers =
-                view.leaderless().compareTo(view.settings().atLeastNormalLease().ttl()) < 0;
         boolean afterCrashes = view.memory().server().crashes().gaveUpAt().isPresent()
                 && OutageSuccessors.check(view, Outage.CRASHED_REPEATEDLY) == FailoverCheck.YES;
         boolean afterDemotions = OutageLimits.isDemotedTooOften(view)
                 && OutageSuccessors.check(view, Outage.DEMOTED_REPEATEDLY) == FailoverCheck.YES;
-        return withinWaitForOthers && (afterCrashes || afterDemotions);
+        return !view.isLeaderlessForTtl() && (afterCrashes || afterDemotions);
     }
 
     /**
@@ -175,7 +173,7 @@ public final class LeaderOutage {
     /** A server that was asked to promote may become a primary at any moment, so it is stopped before the lease is released, like a primary. */
     private static Action action(View view, Outage outage) {
         boolean isStandby = !view.isPrimary() && !view.startsAsPrimary();
-        if (OutageLimits.isIdle(view)
+        if (!view.isBusy()
                 && (BEFORE_RENEWAL.contains(outage) ? isStandby : view.postgres() instanceof PostgresState.Stopped)) {
             return new Action.ReleaseLease(
                     outage == Outage.NOT_PRIMARY ? StartInPlace.finalLsn(view) : Optional.empty());

@@ -12,9 +12,6 @@ import io.regent.cluster.PromotionObstacle;
 import io.regent.dcs.Condition;
 import io.regent.dcs.ConditionType;
 import io.regent.dcs.Member;
-import io.regent.dcs.MemberName;
-import io.regent.postgres.PostgresState;
-import io.regent.postgres.ServerFacts;
 import io.regent.postgres.VolumeSpace;
 import java.time.Duration;
 import java.util.Optional;
@@ -45,7 +42,9 @@ public final class OutageEvidence {
                         .filter(_ -> timesRecovery && FailsafeRules.mustWaitAfterRestart(view)),
                 spareBytes(view)
                         .map(bytes -> new Condition(ConditionType.HAS_SPACE, "its disk is not full").counted(bytes)),
-                blockedLeader(view)
+                view.health()
+                        .blockedLeader()
+                        .filter(view.cluster()::isLedBy)
                         .map(leader -> new Condition(
                                         ConditionType.PORT_BLOCKED,
                                         "the PostgreSQL port of %s is unreachable".formatted(leader))
@@ -103,23 +102,14 @@ public final class OutageEvidence {
 
     /** Whether every HA cycle within {@code crash_window} has reached the DCS. */
     public static boolean hasStableDcsLink(View view) {
-        long window = view.settings().fencing().crashes().window().toNanos();
-        return !Episodes.lacksDcs(view)
-                && view.memory()
-                        .leadership()
-                        .dcsFailedAt()
-                        .filter(at -> view.now() - at < window)
-                        .isEmpty();
-    }
-
-    private static Optional<MemberName> blockedLeader(View view) {
-        return view.health().blockedLeader().filter(view.cluster()::isLedBy);
+        Duration window = view.settings().fencing().crashes().window();
+        return !view.lacksDcs() && !view.isWithin(view.memory().leadership().dcsFailedAt(), window);
     }
 
     /** A standby that has much WAL to replay could neither be promoted nor connect to a new primary soon. */
     private static Stream<Condition> readiness(View view, Readiness proof) {
-        boolean replayed = view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                && facts.replay()
+        boolean replayed = view.facts().isPresent()
+                && view.replay()
                         .flatMap(replay -> PromotionObstacle.replayLag(replay.received(), replay.replayed()))
                         .isEmpty();
         if (!replayed || view.health().isDiskFull() || !view.cluster().isLedBy(proof.leader())) {

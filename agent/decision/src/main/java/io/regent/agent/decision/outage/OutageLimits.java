@@ -11,14 +11,12 @@ import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.dcs.Condition;
 import io.regent.dcs.ConditionType;
-import io.regent.dcs.Member;
 import io.regent.postgres.PostgresState;
 import io.regent.settings.FencingSettings;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Says when an {@link Outage} is overdue: it has outlasted its limit and the repairs, and is not one that follows the load from host to host. */
 public final class OutageLimits {
@@ -32,7 +30,8 @@ public final class OutageLimits {
     private OutageLimits() {}
 
     static boolean isOverdue(View view, Outage outage) {
-        return hasOutlastedLimit(view, outage) && others(view).noneMatch(member -> Episodes.saysItHad(member, outage));
+        return hasOutlastedLimit(view, outage)
+                && view.otherMembers().noneMatch(member -> Episodes.saysItHad(member, outage));
     }
 
     private static boolean hasOutlastedLimit(View view, Outage outage) {
@@ -43,7 +42,7 @@ public final class OutageLimits {
                 isDemotedTooOften(view)
                         && view.postgres() instanceof PostgresState.Running
                         && !view.isPrimary()
-                        && isIdle(view);
+                        && !view.isBusy();
             case NO_RESPONSE ->
                 (postmasterHangs(view) && needsPostmaster(view)) || (connectionsTimeOut(view) && isServing(view));
             case NOT_PRIMARY -> startsTooSlowly(view);
@@ -117,12 +116,11 @@ public final class OutageLimits {
 
     /** A hung postmaster forwards no signal. A demotion no longer depends on it after the shutdown checkpoint, because the lease can then be released. */
     private static boolean needsPostmaster(View view) {
-        boolean runs = view.postgres() instanceof PostgresState.Running
-                || view.postgres() instanceof PostgresState.Unresponsive;
         boolean shutsDown = view.isRunning(Task.DEMOTE)
                 && !view.work().hasShutDown()
                 && view.memory().server().demoting().equals(Optional.of(Demotion.GRACEFUL));
-        return runs && (isIdle(view) || view.isRunning(Task.PROMOTE) || view.isRunning(Task.RESTART) || shutsDown);
+        return view.postgres().isUp()
+                && (!view.isBusy() || view.isRunning(Task.PROMOTE) || view.isRunning(Task.RESTART) || shutsDown);
     }
 
     /** Of a restart only the start is timed, and its request can have a timeout of its own. */
@@ -151,7 +149,7 @@ public final class OutageLimits {
     /** A query that crashes one primary also crashes the next, so all members share one {@code crash_budget}. */
     private static long crashRecoveriesOfAll(View view) {
         return Episodes.recent(view, Outage.CRASH_RECOVERY).count()
-                + others(view)
+                + view.otherMembers()
                         .flatMap(member ->
                                 member.condition(ConditionType.CRASH_RECOVERIES).flatMap(Condition::count).stream())
                         .reduce(0L, Long::sum);
@@ -162,14 +160,6 @@ public final class OutageLimits {
     }
 
     private static boolean isServing(View view) {
-        return view.wantsPrimary() && Episodes.mayAcceptWrites(view) && isIdle(view);
-    }
-
-    static boolean isIdle(View view) {
-        return !(view.work() instanceof Running);
-    }
-
-    static Stream<Member> others(View view) {
-        return view.cluster().members().stream().filter(member -> !member.name().equals(view.me()));
+        return view.wantsPrimary() && Episodes.mayAcceptWrites(view) && !view.isBusy();
     }
 }

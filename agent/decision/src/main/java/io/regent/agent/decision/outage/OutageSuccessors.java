@@ -115,7 +115,7 @@ final class OutageSuccessors {
         if (view.wantsPrimary() && !Episodes.mayAcceptWrites(view)) {
             return FailoverCheck.YES;
         }
-        boolean serves = view.isPrimary() && OutageLimits.isIdle(view);
+        boolean serves = view.isPrimary() && !view.isBusy();
         return orReady(view, serves ? FailoverCheck.possibleDuringOutage(view) : FailoverCheck.possible(view));
     }
 
@@ -149,7 +149,7 @@ final class OutageSuccessors {
 
     /** The members that have proved their readiness, and can win the leader race with the votes of the standbys that they reach. */
     private static Stream<Member> ready(View view) {
-        return OutageLimits.others(view)
+        return view.otherMembers()
                 .filter(member -> member.has(ConditionType.READY_TO_LEAD, view.me()))
                 .filter(member ->
                         member.failoverObstacles().filter(List::isEmpty).isPresent())
@@ -169,7 +169,7 @@ final class OutageSuccessors {
                 && followers(view, candidate)
                                 .filter(name -> !name.equals(view.me()))
                                 .count()
-                        > OutageLimits.others(view)
+                        > view.otherMembers()
                                 .filter(member -> !isCutOff(view, member))
                                 .count();
     }

@@ -52,7 +52,7 @@ public final class Candidacy {
                 headStart(view)
                         .or(() -> Decisions.of(
                                 new Action.QueryPeers(NamedSuccessor.peersToQuery(view, facts)), Rule.QUERY_PEERS));
-            case Peers.Asked peers -> race(view, facts, peers, request(view));
+            case Peers.Asked peers -> race(view, facts, peers, view.dueFailoverRequest());
         });
     }
 
@@ -61,7 +61,7 @@ public final class Candidacy {
      * candidate down.
      */
     private static Optional<Decision> headStart(View view) {
-        boolean another = request(view)
+        boolean another = view.dueFailoverRequest()
                 .flatMap(FailoverRequest::candidate)
                 .filter(namedCandidate -> !namedCandidate.equals(view.me()))
                 .flatMap(view.cluster()::member)
@@ -70,11 +70,6 @@ public final class Candidacy {
         return another && left.isPositive()
                 ? NamedSuccessor.idleDuringPromotion(view, left, Rule.AWAIT_CANDIDATE)
                 : Decisions.none();
-    }
-
-    /** The switchover or failover request that is due now. */
-    public static Optional<FailoverRequest> request(View view) {
-        return view.dueFailoverRequest();
     }
 
     /**
@@ -104,7 +99,7 @@ public final class Candidacy {
     }
 
     private static boolean isNamedCandidate(View view) {
-        return request(view)
+        return view.dueFailoverRequest()
                 .flatMap(FailoverRequest::candidate)
                 .filter(view.me()::equals)
                 .isPresent();
@@ -120,7 +115,7 @@ public final class Candidacy {
                         when(promotionFailedRecently && !isNamed, Rule.PROMOTION_FAILED),
                         when(!view.settings().tags().allowsPromotion(), Rule.NOFAILOVER),
                         when(
-                                MemberSelection.isRuledOutByIndexes(view, view.me(), request(view)),
+                                MemberSelection.isRuledOutByIndexes(view, view.me(), view.dueFailoverRequest()),
                                 Rule.OUTDATED_INDEXES),
                         CrossSiteRestriction.obstacleFor(view, view.me()),
                         FailsafeRules.promotionObstacle(view),
@@ -283,13 +278,10 @@ public final class Candidacy {
      * after the lease has been vacant, and the DCS reachable, for {@code ttl}. With a short lease, 20 seconds are used instead of {@code ttl}.
      */
     private static boolean canRace(View view, MemberName member) {
-        Duration maxWait = view.settings().atLeastNormalLease().ttl();
-        boolean backFromOutage = view.memory()
-                .leadership()
-                .dcsFailedAt()
-                .filter(at -> view.now() - at < maxWait.toNanos())
-                .isPresent();
-        return view.cluster().member(member).isPresent() || view.leaderless().compareTo(maxWait) < 0 || backFromOutage;
+        boolean backFromOutage = view.isWithin(
+                view.memory().leadership().dcsFailedAt(),
+                view.settings().atLeastNormalLease().ttl());
+        return view.cluster().member(member).isPresent() || !view.isLeaderlessForTtl() || backFromOutage;
     }
 
     /**
@@ -309,7 +301,7 @@ public final class Candidacy {
                 .filter(_ -> canRace(view, member) && SyncEligibility.countsAsCompetitor(view, facts, member))
                 .filter(_ -> CrossSiteRestriction.permits(view, member))
                 .filter(_ -> !demotedLeader.filter(member::equals).isPresent())
-                .filter(peer -> request(view).isPresent() || !onlyPeerExceedsMaximumLag(view, facts, peer));
+                .filter(peer -> view.dueFailoverRequest().isPresent() || !onlyPeerExceedsMaximumLag(view, facts, peer));
         if (competitor.isEmpty()) {
             return Optional.empty();
         }
@@ -325,11 +317,7 @@ public final class Candidacy {
      * for {@code ttl} plus {@code primary_race_backoff}. With a short lease, 20 seconds are used instead of {@code ttl}.
      */
     private static Optional<Rule> breakTie(View view, MemberName member, PeerAnswer.Reached peer) {
-        boolean formerLeader = view.memory()
-                .leadership()
-                .lastWithLeader()
-                .filter(last -> last.isLedBy(member))
-                .isPresent();
+        boolean formerLeader = view.lastLeader().equals(Optional.of(member));
         if (formerLeader || FitnessRanking.outranks(view, member)) {
             return Optional.empty();
         }

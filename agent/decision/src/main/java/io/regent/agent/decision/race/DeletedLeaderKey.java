@@ -6,7 +6,6 @@ import io.regent.agent.decision.Rule;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
 import io.regent.agent.view.WalArrival;
-import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import java.time.Duration;
@@ -97,10 +96,6 @@ public final class DeletedLeaderKey {
     }
 
     private static Optional<MemberName> formerLeader(View view) {
-        return view.memory()
-                .leadership()
-                .lastWithLeader()
-                .flatMap(Cluster::leader)
-                .filter(name -> !name.equals(view.me()));
+        return view.lastLeader().filter(name -> !name.equals(view.me()));
     }
 }

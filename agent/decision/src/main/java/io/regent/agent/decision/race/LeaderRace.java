@@ -44,7 +44,7 @@ public final class LeaderRace {
                 facts.role() == Role.PRIMARY
                         ? asPrimary(view, NewerHistory.isPublishedLsnAhead(view, facts.position()))
                         : StandbyLeader.whileLeaderless(
-                                view, facts, RaceBackoff.decide(view, facts).or(() -> Candidacy.decide(view, facts)));
+                                view, facts, RaceBackoff.decide(view).or(() -> Candidacy.decide(view, facts)));
             case Unresponsive server ->
                 isCurrentPrimary(view, server) || stayedLeaderByFailsafe(view)
                         ? asPrimary(view, false)
@@ -61,11 +61,7 @@ public final class LeaderRace {
      */
     private static boolean isCurrentPrimary(View view, Unresponsive server) {
         ControlData control = server.control();
-        boolean wasLastLeader = view.memory()
-                .leadership()
-                .lastWithLeader()
-                .filter(last -> last.isLedBy(view.me()))
-                .isPresent();
+        boolean wasLastLeader = view.lastLeader().equals(Optional.of(view.me()));
         return server.loginFailure().isPresent()
                 && control.state() == ControlData.State.IN_PRODUCTION
                 && (view.paused()
@@ -111,8 +107,7 @@ public final class LeaderRace {
             return Decisions.demotes(Demotion.IMMEDIATE_NOLOCK, Rule.UNLISTED_PRIMARY);
         }
         return switch (view.peers()) {
-            case Peers.NotAsked _ ->
-                Decisions.of(new Action.QueryPeers(MemberSelection.others(view)), Rule.QUERY_PEERS);
+            case Peers.NotAsked _ -> MemberSelection.query(view, Rule.QUERY_PEERS);
             case Peers.Asked peers ->
                 peers.hasPrimary() || SyncEligibility.isSuperseded(view)
                         ? Decisions.demotes(StandbyLeader.demotionWithoutLease(view), Rule.ANOTHER_PRIMARY)

@@ -20,9 +20,7 @@ public final class LocalPromotionObstacles {
 
     /** Empty for the leader, for a primary, and if PostgreSQL is not running. */
     public static Optional<List<SelfReportedObstacle>> of(View view) {
-        boolean runs = view.postgres() instanceof PostgresState.Running
-                || view.postgres() instanceof PostgresState.Unresponsive;
-        return runs && !view.isPrimary() && !view.cluster().isLedBy(view.me())
+        return view.postgres().isUp() && !view.isPrimary() && !view.cluster().isLedBy(view.me())
                 ? Optional.of(Stream.of(SelfReportedObstacle.values())
                         .filter(obstacle -> applies(view, obstacle))
                         .toList())

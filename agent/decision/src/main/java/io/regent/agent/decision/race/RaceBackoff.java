@@ -5,8 +5,6 @@ import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.view.View;
 import io.regent.dcs.FailoverRequest;
-import io.regent.postgres.ReplayProgress;
-import io.regent.postgres.ServerFacts;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -20,7 +18,7 @@ public final class RaceBackoff {
     private RaceBackoff() {}
 
     /** A decision to delay the leader race; empty if {@code primary_race_backoff} requires no delay. */
-    static Optional<Decision> decide(View view, ServerFacts facts) {
+    static Optional<Decision> decide(View view) {
         Duration limit = view.settings().failover().raceBackoff();
         if (limit.isZero()
                 || !applies(view)
@@ -36,7 +34,7 @@ public final class RaceBackoff {
         if (left.isPositive() && view.isLastLsnTooRecent()) {
             return Decisions.rechecksWithin(Duration.ofSeconds(1), Rule.RACE_LATER);
         }
-        return left.isPositive() && receivesWal(view, facts)
+        return left.isPositive() && receivesWal(view)
                 ? Decisions.rechecksWithin(left, Rule.RACE_LATER)
                 : Decisions.none();
     }
@@ -48,13 +46,7 @@ public final class RaceBackoff {
     }
 
     /** Whether this standby is streaming and its LSN has advanced since the previous HA cycle. */
-    public static boolean receivesWal(View view, ServerFacts facts) {
-        boolean streaming = facts.replay().filter(ReplayProgress::streaming).isPresent();
-        return streaming
-                && view.memory()
-                        .replication()
-                        .lastLsn()
-                        .filter(facts.position().lsn()::isAfter)
-                        .isPresent();
+    public static boolean receivesWal(View view) {
+        return view.isStreaming() && view.hasLsnAdvanced();
     }
 }

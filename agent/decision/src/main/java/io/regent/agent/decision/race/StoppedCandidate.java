@@ -21,7 +21,7 @@ final class StoppedCandidate {
     private StoppedCandidate() {}
 
     static Optional<Decision> decide(View view, ControlData control) {
-        if (view.leaderless().compareTo(view.settings().atLeastNormalLease().ttl()) >= 0) {
+        if (view.isLeaderlessForTtl()) {
             return Decisions.of(new Action.StartStandby(Optional.empty()), Rule.START_WAL_IN_DOUBT);
         }
         return FormerPrimary.nextWalCheck(view)

@@ -4,7 +4,6 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
-import io.regent.agent.decision.sync.SyncAtPromotion;
 import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
@@ -13,7 +12,6 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
-import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.Upstream;
 import java.time.Duration;
@@ -71,7 +69,7 @@ public final class UnfencedPrimary {
      * standby leader is meant to follow a primary outside the cluster, so finding one proves nothing.
      */
     private static boolean hasSeenNoLeader(View view) {
-        return view.memory().leadership().lastWithLeader().isEmpty() && view.wantsPrimary();
+        return view.lastWithLeader().isEmpty() && view.wantsPrimary();
     }
 
     /** The upstreams of this standby and its peers, except the servers of the members that have answered. */
@@ -96,9 +94,7 @@ public final class UnfencedPrimary {
     private static boolean isAwaitedByDetachedPeer(View view, ServerFacts facts, Peers.Asked peers) {
         return Synchronous.isOn(view)
                 && facts.upstream().isPresent()
-                && view.leaderless()
-                                .compareTo(view.settings().atLeastNormalLease().ttl())
-                        >= 0
+                && view.isLeaderlessForTtl()
                 && peers.reached()
                         .anyMatch(peer ->
                                 isDetached(peer) && peer.isElectable() && peer.compareTo(facts.position()) >= 0);
@@ -162,7 +158,7 @@ public final class UnfencedPrimary {
         return Synchronous.syncState(view)
                 .filter(sync -> possible
                         && formerLeaderName(view)
-                                .filter(formerLeader -> SyncAtPromotion.isLeader(sync, formerLeader)
+                                .filter(formerLeader -> sync.isLeader(formerLeader)
                                         && peers.of(formerLeader).isEmpty())
                                 .isPresent());
     }
@@ -201,9 +197,7 @@ public final class UnfencedPrimary {
 
     /** The former leader, if its last member key said that it was paused. */
     private static Optional<Member> lastSeenPaused(View view) {
-        return view.memory()
-                .leadership()
-                .lastWithLeader()
+        return view.lastWithLeader()
                 .flatMap(Cluster::leaderMember)
                 .filter(formerLeader ->
                         formerLeader.pause() && !formerLeader.name().equals(view.me()) && view.wantsPrimary());
@@ -215,8 +209,7 @@ public final class UnfencedPrimary {
                 .flatMap(address ->
                         facts.upstream().filter(upstream -> upstream.addresses().contains(address)))
                 .isPresent();
-        return facts.replay().filter(ReplayProgress::streaming).isPresent()
-                && (directly || view.cluster().hasUpstreamWithoutMemberKey());
+        return facts.isStreaming() && (directly || view.cluster().hasUpstreamWithoutMemberKey());
     }
 
     private static Optional<Upstream.Address> addressOf(Member member) {

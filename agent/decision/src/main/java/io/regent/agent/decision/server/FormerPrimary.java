@@ -6,7 +6,6 @@ import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.members.FollowTarget;
 import io.regent.agent.decision.members.MemberSelection;
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Peers;
@@ -74,7 +73,7 @@ public final class FormerPrimary {
     public static Optional<String> problem(View view) {
         boolean isLasting = view.memory().server().walInDoubt() || view.lease() instanceof Lease.Unknown;
         boolean keptStopped = view.postgres() instanceof PostgresState.Stopped
-                && !(view.work() instanceof BackgroundWork.Running)
+                && !view.isBusy()
                 && !(view.lease() instanceof Lease.Held)
                 && WalInDoubt.exists(view);
         return keptStopped && isLasting
@@ -95,7 +94,7 @@ public final class FormerPrimary {
 
     private static Optional<Decision> askPeers(View view) {
         return view.peers() instanceof Peers.NotAsked
-                ? Decisions.of(new Action.QueryPeers(MemberSelection.others(view)), Rule.ASK_WHO_HAS_WAL)
+                ? MemberSelection.query(view, Rule.ASK_WHO_HAS_WAL)
                 : Decisions.none();
     }
 

@@ -15,9 +15,6 @@ import io.regent.agent.decision.members.FollowTarget;
 import io.regent.agent.decision.members.MemberSelection;
 import io.regent.agent.decision.outage.CrashRestarts;
 import io.regent.agent.decision.sync.Synchronous;
-import io.regent.agent.view.BackgroundWork;
-import io.regent.agent.view.BackgroundWork.Failed;
-import io.regent.agent.view.BackgroundWork.Succeeded;
 import io.regent.agent.view.DataSource;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Task;
@@ -28,7 +25,6 @@ import io.regent.postgres.Divergence;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.PostgresState.Stopped;
 import io.regent.postgres.wal.Lsn;
-import java.time.Duration;
 import java.util.Optional;
 
 /** Decides while the data directory is usable and PostgreSQL is stopped. */
@@ -68,8 +64,7 @@ public final class NotRunning {
                 true;
             case Action.Question _, Action.Command _ -> false;
         };
-        boolean down =
-                view.work() instanceof BackgroundWork.Running || !(view.postgres() instanceof PostgresState.Running);
+        boolean down = view.isBusy() || !(view.postgres() instanceof PostgresState.Running);
         return stopsServer || (view.memory().server().mayRejoinPaused() && down);
     }
 
@@ -87,11 +82,11 @@ public final class NotRunning {
                     .or(() -> Decisions.of(
                             new Action.ReleaseLease(StartInPlace.finalLsn(view)), Rule.RELEASE_AFTER_DEMOTION));
         }
-        if (view.work() instanceof Failed(Task task, String _) && isStart(task)) {
+        if (view.hasFailed(Task.START_PRIMARY, Task.START_STANDBY)) {
             return Decisions.of(new Action.ReleaseLease(StartInPlace.finalLsn(view)), Rule.RELEASE_AFTER_FAILED_START);
         }
         if (view.isStandbyCluster() && DataRefusals.keptCommits(view).isPresent()) {
-            return Decisions.of(new Action.ReleaseLease(Optional.empty()), Rule.RELEASE_AFTER_FAILED_START);
+            return Decisions.releasesLease(Rule.RELEASE_AFTER_FAILED_START);
         }
         if (!view.wantsPrimary()) {
             return needsRecovery(view, control)
@@ -206,23 +201,13 @@ public final class NotRunning {
     }
 
     static boolean needsRecovery(View view, ControlData control) {
-        boolean justCloned = view.work() instanceof Succeeded(Task task) && task == Task.CLONE;
         return control.isUncleanPrimary()
-                && !justCloned
+                && !view.hasSucceeded(Task.CLONE)
                 && !view.memory().server().recoveryUsed();
     }
 
-    private static boolean isStart(Task task) {
-        return task == Task.START_PRIMARY || task == Task.START_STANDBY;
-    }
-
     private static boolean hasJustReleasedLease(View view) {
-        return view.memory()
-                .leadership()
-                .releasedAt()
-                .map(at -> Duration.ofNanos(view.now() - at)
-                                .compareTo(view.settings().loopWait())
-                        < 0)
-                .orElse(false);
+        return view.isWithin(
+                view.memory().leadership().releasedAt(), view.settings().loopWait());
     }
 }

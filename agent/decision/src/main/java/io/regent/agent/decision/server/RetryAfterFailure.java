@@ -46,8 +46,7 @@ public final class RetryAfterFailure {
      */
     private static boolean isTooSoon(View view, FailedWork failedWork) {
         return failedWork.times() > 1
-                && view.now() - failedWork.at()
-                        < RetryBackoff.after(failedWork.times() - 2, view).toNanos();
+                && view.isWithin(failedWork.at(), RetryBackoff.after(failedWork.times() - 2, view));
     }
 
     private static Optional<Task> task(Action action) {
@@ -72,7 +71,7 @@ public final class RetryAfterFailure {
         boolean recovered = view.postgres() instanceof PostgresState.Running
                 && decision.action() instanceof Action.Wait
                 && decision.rule() != Rule.RETRY_LATER
-                && !(view.work() instanceof Running);
+                && !view.isBusy();
         return recovered ? Optional.empty() : FailedWork.current(view);
     }
 }

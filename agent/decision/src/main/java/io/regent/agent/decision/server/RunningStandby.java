@@ -8,10 +8,10 @@ import io.regent.agent.decision.data.Rejoin;
 import io.regent.agent.decision.data.SelfRepair;
 import io.regent.agent.decision.leaderchange.NamedSuccessor;
 import io.regent.agent.decision.members.FollowTarget;
+import io.regent.agent.decision.members.MemberSelection;
 import io.regent.agent.decision.members.UpstreamChoice;
 import io.regent.agent.decision.slots.SlotCopying;
 import io.regent.agent.decision.sync.Synchronous;
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DataSource;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
@@ -20,7 +20,6 @@ import io.regent.dcs.MemberRole;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.PendingRestart;
 import io.regent.postgres.PostgresState;
-import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.Timeline;
 import java.time.Duration;
@@ -59,7 +58,7 @@ public final class RunningStandby {
     private static boolean interruptsStreaming(View view, ServerFacts facts) {
         return !facts.followsByReload()
                 && !view.leaderChanged()
-                && facts.replay().filter(ReplayProgress::streaming).isPresent()
+                && facts.isStreaming()
                 && view.cluster()
                         .leaderMember()
                         .filter(leader -> leader.role().equals(Optional.of(MemberRole.PRIMARY)))
@@ -105,12 +104,9 @@ public final class RunningStandby {
 
     /** A comparison can fail because the leader is being promoted at that moment. Its first commits may wait for this standby, so it tries again soon. */
     private static Optional<Decision> followLater(View view) {
-        boolean isPromoted = view.cluster()
-                .leaderMember()
-                .flatMap(Member::role)
-                .filter(MemberRole::isLeader)
-                .isPresent();
-        return Synchronous.commitsWait(view) && !view.paused() && (view.leaderChanged() || !isPromoted)
+        return Synchronous.commitsWait(view)
+                        && !view.paused()
+                        && (view.leaderChanged() || !MemberSelection.isLeaderPromoted(view))
                 ? Decisions.rechecksWithin(COMPARE_AGAIN_WITHIN, Rule.FOLLOW_LATER)
                 : Decisions.waits(Rule.FOLLOW_LATER);
     }
@@ -162,9 +158,7 @@ public final class RunningStandby {
     }
 
     private static boolean leaderIsOnOtherTimeline(View view, Timeline localTimeline) {
-        return view.cluster()
-                .leaderMember()
-                .flatMap(Member::timeline)
+        return view.leaderTimeline()
                 .filter(leaderTimeline -> !leaderTimeline.equals(localTimeline))
                 .isPresent();
     }
@@ -175,9 +169,8 @@ public final class RunningStandby {
      * leader gets no notice of a failover in the remote cluster, so it compares whenever it is not streaming.
      */
     private static boolean comparisonIsDue(View view, ServerFacts facts) {
-        boolean streaming = facts.replay().filter(ReplayProgress::streaming).isPresent();
         boolean mayHaveDiverged =
-                !streaming && (leaderIsOnOtherTimeline(view, facts.timeline()) || view.isStandbyLeader());
+                !facts.isStreaming() && (leaderIsOnOtherTimeline(view, facts.timeline()) || view.isStandbyLeader());
         return view.memory().replication().divergenceDue()
                 || view.leaderChanged()
                 || mayHaveDiverged
@@ -190,12 +183,10 @@ public final class RunningStandby {
      * last comparison.
      */
     public static boolean isUpstreamChangeUnfinished(View view) {
-        if (view.work() instanceof BackgroundWork.Succeeded(Task task) && task == Task.FOLLOW) {
-            boolean hasUpstream = view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                    && facts.upstream().isPresent();
-            return !hasUpstream && !view.settings().tags().nostream();
-        }
-        return view.work() instanceof BackgroundWork.Failed(Task task, var _) && task == Task.FOLLOW;
+        return view.hasSucceeded(Task.FOLLOW)
+                ? view.facts().flatMap(ServerFacts::upstream).isEmpty()
+                        && !view.settings().tags().nostream()
+                : view.hasFailed(Task.FOLLOW);
     }
 
     /** A decision to change the upstream; empty if the standby is already configured for the right one, or if the right one is unknown. */
@@ -225,12 +216,8 @@ public final class RunningStandby {
     /** Whether this standby streams from its intended upstream, on the leader's timeline. */
     public static boolean streamsFromLeader(View view) {
         boolean streaming = view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                && facts.replay().filter(ReplayProgress::streaming).isPresent()
-                && view.cluster()
-                        .leaderMember()
-                        .flatMap(Member::timeline)
-                        .filter(facts.timeline()::equals)
-                        .isPresent()
+                && facts.isStreaming()
+                && view.leaderTimeline().filter(facts.timeline()::equals).isPresent()
                 && changeUpstream(view, facts).isEmpty();
         return streaming && !view.leaderChanged();
     }

@@ -8,9 +8,6 @@ import io.regent.agent.decision.data.AutoReinitialize;
 import io.regent.agent.decision.data.SelfRepair;
 import io.regent.agent.view.ServerHealth;
 import io.regent.agent.view.View;
-import io.regent.postgres.Divergence;
-import io.regent.postgres.PostgresState;
-import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.Lsn;
 import java.util.Optional;
 
@@ -33,8 +30,7 @@ public final class StallRepair {
                 && health.receiverFault().isEmpty()
                 && health.blockedLeader().isEmpty()
                 && health.leaderFault().isEmpty()
-                && view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                && facts.replay()
+                && view.replay()
                         .filter(replay -> replay.received().isAfter(replay.replayed()))
                         .isEmpty()
                 && view.settings().tags().replicatefrom().isEmpty();
@@ -42,7 +38,7 @@ public final class StallRepair {
 
     /** The next step for a standby that {@linkplain #isStuckWithoutCause is stuck}: a restart, and a reinitialization if it stops at the same LSN again. */
     public static Optional<Decision> decide(View view) {
-        if (!isStuckWithoutCause(view) || !(view.divergence().orElse(null) instanceof Divergence.Follows)) {
+        if (!isStuckWithoutCause(view) || !view.historiesAgree()) {
             return Decisions.none();
         }
         return SelfRepair.restartFailure(view).isPresent()

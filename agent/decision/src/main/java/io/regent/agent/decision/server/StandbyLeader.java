@@ -8,8 +8,6 @@ import io.regent.agent.decision.leaderchange.SwitchoverRequest;
 import io.regent.agent.decision.sync.SyncMaintenance;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.View;
-import io.regent.dcs.MemberName;
-import io.regent.postgres.PostgresState;
 import io.regent.postgres.ServerFacts;
 import java.util.Optional;
 
@@ -29,15 +27,9 @@ public final class StandbyLeader {
         if (view.isPrimary()) {
             return asPrimary(view);
         }
-        return switch (view.postgres()) {
-            case PostgresState.Running(ServerFacts facts) -> asStandby(view, facts);
-            case PostgresState.Unresponsive _,
-                    PostgresState.NoData _,
-                    PostgresState.UnreadableData _,
-                    PostgresState.Unfinished _,
-                    PostgresState.Stopped _,
-                    PostgresState.Starting _ -> Decisions.waits(Rule.STANDBY_LEADER_UNRESPONSIVE);
-        };
+        return view.facts()
+                .map(facts -> asStandby(view, facts))
+                .orElseGet(() -> Decisions.waits(Rule.STANDBY_LEADER_UNRESPONSIVE));
     }
 
     private static Optional<Decision> asStandby(View view, ServerFacts facts) {
@@ -81,7 +73,6 @@ public final class StandbyLeader {
      * after the DCS was wiped. It then restores the keys in the DCS.
      */
     public static boolean mayReacquireLease(View view) {
-        Optional<MemberName> last = view.memory().leadership().lastWithLeader().flatMap(cluster -> cluster.leader());
-        return !view.wantsPrimary() && last.filter(view.me()::equals).isPresent();
+        return !view.wantsPrimary() && view.lastLeader().equals(Optional.of(view.me()));
     }
 }

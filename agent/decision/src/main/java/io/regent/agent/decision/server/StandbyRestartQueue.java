@@ -13,7 +13,6 @@ import io.regent.dcs.MemberState;
 import io.regent.dcs.operation.RecordedStep;
 import io.regent.dcs.operation.RolloutRun;
 import io.regent.postgres.PostgresState;
-import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ServerFacts;
 import java.time.Duration;
 import java.util.List;
@@ -95,7 +94,7 @@ public final class StandbyRestartQueue {
         }
         if (view.postgres() instanceof PostgresState.Running(ServerFacts facts)) {
             return facts.upstream().isPresent()
-                    && !streams(view)
+                    && !view.isStreaming()
                     && view.wallClock().isBefore(facts.postmasterStart().plus(RECONNECT_LIMIT));
         }
         return view.postgres() instanceof PostgresState.Starting
@@ -110,7 +109,7 @@ public final class StandbyRestartQueue {
     }
 
     private static Stream<MemberName> announced(View view) {
-        return otherStandbys(view)
+        return view.otherStandbys()
                 .filter(member -> member.data().restartAnnounced())
                 .map(Member::name);
     }
@@ -123,10 +122,11 @@ public final class StandbyRestartQueue {
     private static Stream<MemberName> restartedByOperator(View view) {
         RolloutRun run = RolloutRun.in(view.cluster());
         boolean isInStep = run.is(RolloutRun.State.RUNNING)
-                && (run.stage() == RolloutRun.Stage.ACT || (run.stage() == RolloutRun.Stage.VERIFY && streams(view)));
+                && (run.stage() == RolloutRun.Stage.ACT
+                        || (run.stage() == RolloutRun.Stage.VERIFY && view.isStreaming()));
         return Stream.concat(
-                otherStandbys(view)
-                        .filter(member -> !member.data().restartAnnounced() && streams(view))
+                view.otherStandbys()
+                        .filter(member -> !member.data().restartAnnounced() && view.isStreaming())
                         .filter(member -> member.isIn(MemberState.STOPPING, MemberState.RESTARTING))
                         .map(Member::name),
                 run
@@ -134,16 +134,5 @@ public final class StandbyRestartQueue {
                         .filter(step -> isInStep && step.action() == RecordedStep.Action.RESTART_STANDBY)
                         .map(RecordedStep::member)
                         .stream());
-    }
-
-    private static Stream<Member> otherStandbys(View view) {
-        return view.cluster().members().stream()
-                .filter(member ->
-                        !member.name().equals(view.me()) && !view.cluster().isLedBy(member.name()));
-    }
-
-    private static boolean streams(View view) {
-        return view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                && facts.replay().filter(ReplayProgress::streaming).isPresent();
     }
 }

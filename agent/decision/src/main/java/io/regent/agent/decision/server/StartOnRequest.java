@@ -68,8 +68,7 @@ final class StartOnRequest {
             case Lease.Held _ -> StartInPlace.decide(view, Rule.RESTART);
             case Lease.Vacant _ ->
                 switch (view.peers()) {
-                    case Peers.NotAsked _ ->
-                        Decisions.of(new Action.QueryPeers(MemberSelection.others(view)), Rule.QUERY_PEERS);
+                    case Peers.NotAsked _ -> MemberSelection.query(view, Rule.QUERY_PEERS);
                     case Peers.Asked peers ->
                         peers.hasPrimary()
                                 ? Decisions.none()

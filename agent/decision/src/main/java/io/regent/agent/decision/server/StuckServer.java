@@ -5,7 +5,6 @@ import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.outage.OutageLimits;
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
@@ -19,10 +18,8 @@ public final class StuckServer {
 
     /** Kills a hung standby while the lease is vacant. It may be the only eligible member, or the one that the others wait for. */
     public static Optional<Decision> restartHungStandby(View view) {
-        boolean runs = view.postgres() instanceof PostgresState.Running
-                || view.postgres() instanceof PostgresState.Unresponsive;
         boolean applies = view.lease() instanceof Lease.Vacant
-                && runs
+                && view.postgres().isUp()
                 && !view.isPrimary()
                 && view.settings().tags().allowsPromotion();
         return applies && OutageLimits.postmasterHangs(view) && mayAct(view)
@@ -38,6 +35,6 @@ public final class StuckServer {
     }
 
     private static boolean mayAct(View view) {
-        return !view.paused() && !(view.work() instanceof BackgroundWork.Running);
+        return !view.paused() && !view.isBusy();
     }
 }

@@ -12,7 +12,6 @@ import io.regent.agent.view.View;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
-import io.regent.postgres.ServerFacts;
 import io.regent.postgres.Stuck;
 import io.regent.postgres.wal.Lsn;
 import java.time.Duration;
@@ -67,10 +66,7 @@ public final class StuckStandby {
         if (Rejoin.divergedWithinTimeline(view) && !Rejoin.mayRemoveData(view)) {
             return "; reinitialize the member with regentctl reinit";
         }
-        return view.memory()
-                .replication()
-                .rewind()
-                .failed()
+        return view.rewindFailure()
                 .filter(_ -> !Rejoin.shouldRewind(view))
                 .map("; pg_rewind cannot fix this, reinitialize the member with regentctl reinit: %s"::formatted)
                 .or(() -> FailedWork.current(view)
@@ -138,8 +134,6 @@ public final class StuckStandby {
     private static Optional<ReplayProgress> shouldStream(View view) {
         boolean follows = view.lease() instanceof Lease.HeldByOther || view.isStandbyLeader();
         boolean shouldStream = follows && FollowTarget.of(view) instanceof FollowTarget.Server;
-        return shouldStream && view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                ? facts.replay()
-                : Optional.empty();
+        return view.replay().filter(_ -> shouldStream);
     }
 }

@@ -10,7 +10,6 @@ import io.regent.agent.decision.members.FollowTarget;
 import io.regent.agent.decision.members.UpstreamChoice;
 import io.regent.agent.view.DataSource;
 import io.regent.agent.view.View;
-import io.regent.dcs.Member;
 import io.regent.postgres.Divergence;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
@@ -68,10 +67,9 @@ public final class UnqueriedStandby {
     }
 
     private static boolean waitsForWal(View view) {
-        long since = view.memory().server().startingSince().orElse(view.now());
         return view.postgres() instanceof PostgresState.Starting
                 && !view.startsAsPrimary()
-                && view.now() - since >= USUAL_START.toNanos();
+                && view.hasLasted(view.memory().server().startingSince(), USUAL_START);
     }
 
     /** Such a server may have clients. If this agent has never seen its upstream, only an older timeline shows that it follows no present leader. */
@@ -79,9 +77,7 @@ public final class UnqueriedStandby {
         return view.postgres() instanceof PostgresState.Unresponsive server
                 && server.loginFailure().isPresent()
                 && (view.memory().replication().recovery().isPresent()
-                        || view.cluster()
-                                .leaderMember()
-                                .flatMap(Member::timeline)
+                        || view.leaderTimeline()
                                 .filter(server.control().newestTimeline()::isBefore)
                                 .isPresent());
     }

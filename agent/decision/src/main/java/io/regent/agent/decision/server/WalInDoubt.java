@@ -3,7 +3,6 @@ package io.regent.agent.decision.server;
 import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.sync.Synchronous;
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.Task;
@@ -14,7 +13,6 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
 import io.regent.dcs.Versioned;
 import io.regent.postgres.ControlData;
-import io.regent.postgres.Divergence;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
@@ -72,7 +70,7 @@ public final class WalInDoubt {
     }
 
     private static boolean isResolved(View view) {
-        return view.divergence().orElse(null) instanceof Divergence.Follows
+        return view.historiesAgree()
                 || RunningStandby.streamsFromLeader(view)
                 || isOnEverySuccessor(view)
                 || isPrimaryAgain(view)
@@ -91,39 +89,29 @@ public final class WalInDoubt {
         if (!walEndChecked || !(view.peers() instanceof Peers.Asked peers) || peers.hasPrimary()) {
             return false;
         }
-        Optional<SyncState> lastWritten = view.memory()
-                .leadership()
-                .lastWithLeader()
-                .flatMap(Cluster::sync)
-                .map(Versioned::value);
+        Optional<SyncState> lastWritten =
+                view.lastWithLeader().flatMap(Cluster::sync).map(Versioned::value);
         return Stream.concat(Synchronous.syncState(view).stream(), lastWritten.stream())
-                .allMatch(sync ->
-                        sync.leader().value().equalsIgnoreCase(view.me().value())
-                                && sync.standbys().stream()
-                                                .filter(standby -> !hasAllWal(view, peers, standby))
-                                                .count()
-                                        <= sync.quorum());
+                .allMatch(sync -> sync.isLeader(view.me())
+                        && sync.standbys().stream()
+                                        .filter(standby -> !hasAllWal(view, peers, standby))
+                                        .count()
+                                <= sync.quorum());
     }
 
-    /** Whether the standby has all local WAL. False if it is on another timeline, where its LSN does not show that. */
     private static boolean hasAllWal(View view, Peers.Asked peers, MemberName standby) {
         return localWalEnd(view)
-                .flatMap(end -> peers.of(standby)
-                        .filter(peer -> peer.timeline().equals(Optional.of(end.timeline())))
-                        .filter(peer -> peer.compareTo(end) >= 0))
+                .flatMap(end -> peers.of(standby).filter(peer -> peer.hasAllWal(end)))
                 .isPresent();
     }
 
     private static boolean isPrimaryAgain(View view) {
-        boolean demoting = view.work() instanceof BackgroundWork.Running running && running.task() == Task.DEMOTE;
-        return !demoting
-                && view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                && facts.role() == Role.PRIMARY;
+        return !view.isRunning(Task.DEMOTE) && view.factsAs(Role.PRIMARY).isPresent();
     }
 
     /** Whether a rewind or clone has replaced the WAL in doubt. {@code pg_rewind} leaves a {@code backup_label}, like a base backup. */
     private static boolean isReplaced(View view) {
         return (view.postgres() instanceof PostgresState.Stopped(ControlData control) && control.backupLabel())
-                || (view.work() instanceof BackgroundWork.Succeeded(Task task) && task == Task.CLONE);
+                || view.hasSucceeded(Task.CLONE);
     }
 }

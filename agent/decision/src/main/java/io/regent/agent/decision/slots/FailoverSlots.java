@@ -3,7 +3,6 @@ package io.regent.agent.decision.slots;
 import io.regent.agent.view.View;
 import io.regent.dcs.Member;
 import io.regent.dcs.SlotRegistry;
-import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.Role;
@@ -184,6 +183,6 @@ public final class FailoverSlots {
     }
 
     private static List<ReplicationSlot> localSlots(View view) {
-        return view.postgres() instanceof PostgresState.Running(ServerFacts facts) ? facts.slots() : List.of();
+        return view.facts().map(ServerFacts::slots).orElse(List.of());
     }
 }

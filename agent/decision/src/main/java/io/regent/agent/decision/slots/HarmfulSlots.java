@@ -4,12 +4,10 @@ import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
 import io.regent.dcs.Member;
 import io.regent.dcs.SlotRegistry;
-import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
-import io.regent.postgres.SlotName;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
@@ -39,9 +37,7 @@ final class HarmfulSlots {
         if (!slot.has(Trait.HOLDS_XMIN)) {
             return false;
         }
-        Optional<Member> owner = view.cluster().members().stream()
-                .filter(member -> SlotName.of(member.name().value()).equals(slot.name()))
-                .findFirst();
+        Optional<Member> owner = WantedSlots.ownerOf(slot.name(), view);
         boolean standby = facts.role() == Role.STANDBY;
         return owner.map(member ->
                         standby ? !WantedSlots.streamsFromMe(member, view) : WantedSlots.streamsElsewhere(member, view))
@@ -55,8 +51,7 @@ final class HarmfulSlots {
     private static boolean isAbandoned(ReplicationSlot slot, View view) {
         return Optional.ofNullable(view.memory().slots().idle().get(slot.name()))
                 .filter(_ -> slot.has(Trait.MANAGED) || !WantedSlots.keepsForeignSlots(view))
-                .filter(since ->
-                        view.now() - since >= view.settings().memberSlotsTtl().toNanos())
+                .filter(since -> !view.isWithin(since, view.settings().memberSlotsTtl()))
                 .isPresent();
     }
 
@@ -70,7 +65,7 @@ final class HarmfulSlots {
                 && (slot.has(Trait.SYNCED_BY_POSTGRES)
                         || FailoverSlots.isListed(slot.name(), SlotRegistry.in(view.cluster())));
         return view.lease() instanceof Lease.HeldByOther
-                && facts.replay().filter(ReplayProgress::streaming).isPresent()
+                && facts.isStreaming()
                 && (blocksWorker || LogicalSlots.dropped(view).contains(slot.name()));
     }
 }

@@ -6,7 +6,6 @@ import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
-import io.regent.postgres.SlotName;
 import io.regent.postgres.wal.Lsn;
 
 /**
@@ -57,8 +56,7 @@ final class IdleSlots {
 
     static boolean isOfMember(ReplicationSlot slot, View view) {
         boolean remembered = view.memory().slots().seen().containsKey(slot.name());
-        boolean registered = view.cluster().members().stream()
-                .anyMatch(member -> SlotName.of(member.name().value()).equals(slot.name()));
+        boolean registered = WantedSlots.ownerOf(slot.name(), view).isPresent();
         return slot.physical()
                 && (remembered || registered)
                 && !view.settings().slots().permanent().contains(slot.name());

@@ -16,7 +16,6 @@ import io.regent.dcs.SlotRegistry;
 import io.regent.dcs.operation.SwitchRecord;
 import io.regent.postgres.Decoder;
 import io.regent.postgres.PostgresState;
-import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.Role;
@@ -66,7 +65,7 @@ public final class SlotCopying {
     public static Optional<Decision> decide(View view, ServerFacts facts) {
         Optional<MemberName> leader =
                 view.cluster().leaderMember().filter(Member::isRunning).map(Member::name);
-        if (!streams(facts) || view.paused() || view.hasWriteHold() || leader.isEmpty() || skipsCycle(view)) {
+        if (!facts.isStreaming() || view.paused() || view.hasWriteHold() || leader.isEmpty() || skipsCycle(view)) {
             return Decisions.none();
         }
         if (FailoverSlots.noLongerSynchronized(view, facts).stream()
@@ -108,15 +107,11 @@ public final class SlotCopying {
      */
     static SortedSet<String> pending(View view, ServerFacts facts) {
         var pending = new TreeSet<String>();
-        if (streams(facts)) {
+        if (facts.isStreaming()) {
             pending.addAll(toCopy(view, facts));
             pending.addAll(FailoverSlots.noLongerSynchronized(view, facts));
         }
         return pending;
-    }
-
-    private static boolean streams(ServerFacts facts) {
-        return facts.replay().filter(ReplayProgress::streaming).isPresent();
     }
 
     private static SortedSet<String> toCopy(View view, ServerFacts facts) {
@@ -134,8 +129,7 @@ public final class SlotCopying {
                     .forEach(slot -> names.add(slot.name()));
         }
         ahead(view).forEach((name, aheadState) -> {
-            if (view.now() - aheadState.since()
-                    >= view.settings().loopWait().multipliedBy(2).toNanos()) {
+            if (!view.isWithin(aheadState.since(), view.settings().loopWait().multipliedBy(2))) {
                 names.add(name);
             }
         });
@@ -200,9 +194,7 @@ public final class SlotCopying {
      * restarts, because they do not announce a restart.
      */
     private static long standbysBefore(View view) {
-        return view.cluster().members().stream()
-                .filter(member ->
-                        !member.name().equals(view.me()) && !view.cluster().isLedBy(member.name()))
+        return view.otherStandbys()
                 .filter(member ->
                         isRestarting(member) || (member.name().compareTo(view.me()) < 0 && needsCopy(member, view)))
                 .count();

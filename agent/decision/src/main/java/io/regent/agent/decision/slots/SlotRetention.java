@@ -10,7 +10,6 @@ import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot;
 import io.regent.postgres.ReplicationSlot.Trait;
 import io.regent.postgres.ServerFacts;
-import io.regent.postgres.SlotName;
 import io.regent.postgres.wal.Lsn;
 import java.time.Duration;
 import java.util.HashMap;
@@ -279,9 +278,7 @@ public final class SlotRetention {
         }
 
         private Optional<Member> owner() {
-            return view.cluster().members().stream()
-                    .filter(member -> SlotName.of(member.name().value()).equals(slot.name()))
-                    .findFirst();
+            return WantedSlots.ownerOf(slot.name(), view);
         }
     }
 }

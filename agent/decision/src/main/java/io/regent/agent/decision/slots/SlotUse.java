@@ -7,8 +7,6 @@ import io.regent.agent.view.Lease;
 import io.regent.agent.view.SlotMemory;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
-import io.regent.dcs.Cluster;
-import io.regent.dcs.MemberName;
 import io.regent.dcs.RemovedMembers;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplicationSlot;
@@ -97,9 +95,7 @@ public final class SlotUse {
     }
 
     private static boolean beginsToLead(View view) {
-        Optional<MemberName> before =
-                view.memory().leadership().lastWithLeader().flatMap(Cluster::leader);
-        return view.lease() instanceof Lease.Held && !before.equals(Optional.of(view.me()));
+        return view.lease() instanceof Lease.Held && !view.lastLeader().equals(Optional.of(view.me()));
     }
 
     private static SortedMap<String, Long> idleSince(View view) {
@@ -148,8 +144,6 @@ public final class SlotUse {
 
     /** Whether a clone, a rewind or a change of leader has just happened. These can remove valid copies, so the next copy is not delayed like a retry. */
     private static boolean mayHaveLostCopies(View view) {
-        return view.leaderChanged()
-                || (view.work() instanceof BackgroundWork.Succeeded(Task task)
-                        && (task == Task.CLONE || task == Task.REWIND));
+        return view.leaderChanged() || view.hasSucceeded(Task.CLONE, Task.REWIND);
     }
 }

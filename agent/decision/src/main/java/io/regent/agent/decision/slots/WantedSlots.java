@@ -137,6 +137,13 @@ public final class WantedSlots {
         return member.tags().replicatefrom().filter(view.me()::equals).isPresent();
     }
 
+    /** The member whose physical slot has this name. */
+    static Optional<Member> ownerOf(String slot, View view) {
+        return view.cluster().members().stream()
+                .filter(member -> SlotName.of(member.name().value()).equals(slot))
+                .findFirst();
+    }
+
     /** Whether the member's {@code replicatefrom} tag names a running member other than this one. */
     static boolean streamsElsewhere(Member member, View view) {
         return member.tags()
@@ -154,9 +161,7 @@ public final class WantedSlots {
      * 11, only its consumer can advance a slot.
      */
     private static Lsn physicalSlotTargetLsn(View view, ServerFacts facts, String slot) {
-        Optional<Member> owner = view.cluster().members().stream()
-                .filter(member -> SlotName.of(member.name().value()).equals(slot))
-                .findFirst();
+        Optional<Member> owner = ownerOf(slot, view);
         boolean cascades = owner.filter(member -> streamsElsewhere(member, view)
                         || (streamsFromMe(member, view) && !view.cluster().isLedBy(view.me())))
                 .isPresent();

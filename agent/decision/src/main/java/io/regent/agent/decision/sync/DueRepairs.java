@@ -4,7 +4,6 @@ import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
 import io.regent.cluster.PromotionObstacle;
 import io.regent.dcs.Member;
-import io.regent.dcs.MemberRole;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplayProgress;
 import io.regent.postgres.ReplicationSlot.Trait;
@@ -65,7 +64,7 @@ public final class DueRepairs {
     private static Optional<StreamRepair> onStandby(View view, ServerFacts facts, ReplayProgress replay) {
         Optional<Member> primary = view.cluster()
                 .leaderMember()
-                .filter(leader -> view.lease() instanceof Lease.HeldByOther && isPrimary(leader));
+                .filter(leader -> view.lease() instanceof Lease.HeldByOther && leader.isRunningPrimary());
         if (primary.isEmpty()) {
             return Optional.empty();
         }
@@ -109,12 +108,8 @@ public final class DueRepairs {
     private static boolean willStreamSoon(Member member) {
         return ReconnectingStandbys.isRestarting(member)
                 || (member.isRunning()
-                        && !isPrimary(member)
+                        && !member.isRunningPrimary()
                         && member.stuck().isEmpty()
                         && PromotionObstacle.replayLag(member).isEmpty());
-    }
-
-    private static boolean isPrimary(Member member) {
-        return member.isRunning() && member.role().equals(Optional.of(MemberRole.PRIMARY));
     }
 }

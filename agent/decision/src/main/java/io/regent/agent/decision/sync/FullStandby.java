@@ -1,6 +1,5 @@
 package io.regent.agent.decision.sync;
 
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.ReplayStall;
 import io.regent.agent.view.View;
 import io.regent.postgres.Divergence;
@@ -36,8 +35,8 @@ final class FullStandby {
                         .isPresent()
                 && !replay.streaming()
                 && replayStall.at().filter(replay.replayed()::equals).isPresent()
-                && view.now() - replayStall.since() >= MIN_REPLAY_STALL.toNanos()
-                && !(view.work() instanceof BackgroundWork.Running)
+                && !view.isWithin(replayStall.since(), MIN_REPLAY_STALL)
+                && !view.isBusy()
                 && view.divergence().map(Divergence.Follows.class::isInstance).orElse(true);
     }
 }

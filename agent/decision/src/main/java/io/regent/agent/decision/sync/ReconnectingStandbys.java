@@ -83,7 +83,7 @@ public final class ReconnectingStandbys {
                 && view.memory().leadership().outages().stream()
                         .filter(episode -> episode.outage() == Outage.UNCONFIRMED
                                 && !WaitingCommits.flushedByStandbys(view).isAfter(episode.confirmed()))
-                        .anyMatch(episode -> view.now() - episode.since() >= limit.toNanos());
+                        .anyMatch(episode -> !view.isWithin(episode.since(), limit));
     }
 
     /** Whether a standby that is connected but makes no progress is treated like a disconnected one. */
@@ -152,7 +152,8 @@ public final class ReconnectingStandbys {
         return view.cluster().member(name).filter(Member::isRunning).isPresent();
     }
 
-    static boolean streams(ServerFacts facts, MemberName name) {
+    /** Whether the member streams directly from this server. */
+    public static boolean streams(ServerFacts facts, MemberName name) {
         return facts.senders().stream().anyMatch(sender -> sender.isStreaming() && sender.servesMember(name.value()));
     }
 }

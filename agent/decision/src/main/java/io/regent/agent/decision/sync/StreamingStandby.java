@@ -3,7 +3,6 @@ package io.regent.agent.decision.sync;
 import io.regent.dcs.Fitness;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.postgres.CommitLevel;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.SyncNames;
 import io.regent.postgres.WalSender;
@@ -47,14 +46,10 @@ public record StreamingStandby(
      */
     public static List<StreamingStandby> of(
             MemberName me, ServerFacts facts, List<Member> members, Set<MemberName> inSyncKey, long maximumLag) {
-        Set<String> namesInSyncKey = CommitGuarantee.caseFolded(inSyncKey);
         List<StreamingStandby> streaming = members.stream()
                 .filter(member -> mayBeSynchronous(member, me, members))
                 .filter(member -> !streamsFromAnother(member, me, facts))
-                .flatMap(member -> sender(facts, member.name()).stream()
-                        .filter(WalSender::isStreaming)
-                        .map(sender -> fromSender(
-                                member, sender, namesInSyncKey, facts.sync().level())))
+                .flatMap(member -> ifStreaming(member, facts, inSyncKey).stream())
                 .toList();
         Lsn reference = streaming.size() > 1
                 ? streaming.stream().map(StreamingStandby::lsn).reduce(Lsn.NONE, Lsn::max)
@@ -69,13 +64,9 @@ public record StreamingStandby(
     /** All members that stream from this server and that PostgreSQL can tell apart, whatever their tags and lag; best first. */
     static List<StreamingStandby> all(
             MemberName me, ServerFacts facts, List<Member> members, Set<MemberName> inSyncKey) {
-        Set<String> namesInSyncKey = CommitGuarantee.caseFolded(inSyncKey);
         return members.stream()
                 .filter(member -> mayServeAsLastResort(member, me, members))
-                .flatMap(member -> sender(facts, member.name()).stream()
-                        .filter(WalSender::isStreaming)
-                        .map(sender -> fromSender(
-                                member, sender, namesInSyncKey, facts.sync().level())))
+                .flatMap(member -> ifStreaming(member, facts, inSyncKey).stream())
                 .sorted(BEST_FIRST)
                 .toList();
     }
@@ -129,15 +120,18 @@ public record StreamingStandby(
         return sender.isStreaming() && rank(sender) <= 1;
     }
 
-    private static StreamingStandby fromSender(
-            Member member, WalSender sender, Set<String> inSyncKey, CommitLevel level) {
-        return new StreamingStandby(
-                member.name(),
-                Fitness.isUnfit(member) ? Integer.MIN_VALUE : member.tags().syncPriority(),
-                member.tags().allowsPromotion(),
-                inSyncKey.contains(CommitGuarantee.caseFolded(member.name())),
-                rank(sender),
-                sender.confirmedLsn(level).orElse(Lsn.NONE));
+    private static Optional<StreamingStandby> ifStreaming(Member member, ServerFacts facts, Set<MemberName> inSyncKey) {
+        return sender(facts, member.name())
+                .filter(WalSender::isStreaming)
+                .map(sender -> new StreamingStandby(
+                        member.name(),
+                        Fitness.isUnfit(member)
+                                ? Integer.MIN_VALUE
+                                : member.tags().syncPriority(),
+                        member.tags().allowsPromotion(),
+                        CommitGuarantee.caseFolded(inSyncKey).contains(CommitGuarantee.caseFolded(member.name())),
+                        rank(sender),
+                        sender.confirmedLsn(facts.sync().level()).orElse(Lsn.NONE)));
     }
 
     /**

@@ -38,15 +38,10 @@ public record SyncAtPromotion(SyncState syncState, SyncNames names) {
         return SyncTarget.namesFor(syncState, wantedSync.quorum());
     }
 
-    /** Whether the member is the leader in the sync state; case-insensitive. */
-    public static boolean isLeader(SyncState syncState, MemberName member) {
-        return SyncTarget.isLeader(syncState, member);
-    }
-
     private static SyncState syncState(
             MemberName me, SyncModeSettings wantedSync, SyncState before, Predicate<MemberName> allowed) {
         boolean byQuorum = wantedSync.quorum() || before.quorum() > 0;
-        if (SyncTarget.isLeader(before, me)) {
+        if (before.isLeader(me)) {
             return new SyncState(me, before.standbys(), before.quorum());
         }
         var standbys = new TreeSet<>(before.standbys());

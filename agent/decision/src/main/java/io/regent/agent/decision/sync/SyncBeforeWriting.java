@@ -34,7 +34,7 @@ public final class SyncBeforeWriting {
             return Decisions.none();
         }
         return Synchronous.syncKey(view)
-                .filter(syncState -> SyncAtPromotion.isLeader(syncState, view.me()))
+                .filter(syncState -> syncState.isLeader(view.me()))
                 .map(syncState ->
                         setSyncNames(view, SyncAtPromotion.standbyNamesFor(syncState, Synchronous.settings(view))))
                 .orElseGet(() -> prepareNewLeader(view));

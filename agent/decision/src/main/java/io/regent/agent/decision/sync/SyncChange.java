@@ -48,7 +48,7 @@ public record SyncChange(
 
     /** The next step. */
     public SyncStep next() {
-        if (syncState.filter(stored -> SyncTarget.isLeader(stored, me)).isEmpty()) {
+        if (syncState.filter(stored -> stored.isLeader(me)).isEmpty()) {
             return new SyncStep.WriteSyncKey(SyncTarget.withoutStandbys(me));
         }
         SyncState stored = syncState.orElseThrow();
@@ -76,7 +76,7 @@ public record SyncChange(
      */
     public SyncStep nextWithoutKeyWrite() {
         return syncState
-                .filter(stored -> SyncTarget.isLeader(stored, me))
+                .filter(stored -> stored.isLeader(me))
                 .filter(stored -> !CommitGuarantee.of(inForce).backs(stored))
                 .<SyncStep>map(stored -> new SyncStep.SetNames(SyncTarget.namesFor(stored, false)))
                 .orElseGet(SyncStep.Settled::new);

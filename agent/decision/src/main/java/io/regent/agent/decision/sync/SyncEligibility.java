@@ -5,13 +5,11 @@ import io.regent.agent.decision.members.MemberSelection;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
-import io.regent.dcs.Cluster;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ServerFacts;
-import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.WalPosition;
 import java.util.Collection;
 import java.util.List;
@@ -63,8 +61,7 @@ public final class SyncEligibility {
     public static boolean countsAsCompetitor(View view, ServerFacts facts, MemberName member) {
         return syncState(view)
                 .filter(_ -> !isDcsHistoryStale(view, facts))
-                .map(stored -> !SyncAtPromotion.isLeader(stored, member)
-                        && (isByQuorum(view, stored) || stored.includes(member)))
+                .map(stored -> !stored.isLeader(member) && (isByQuorum(view, stored) || stored.includes(member)))
                 .orElse(true);
     }
 
@@ -96,11 +93,9 @@ public final class SyncEligibility {
         return syncState(view)
                 .map(SyncState::leader)
                 .filter(leader -> !leader.value().equalsIgnoreCase(view.me().value()))
-                .filter(leader -> isMember(view.cluster(), leader)
-                        || view.memory()
-                                .leadership()
-                                .lastWithLeader()
-                                .filter(cluster -> isMember(cluster, leader))
+                .filter(leader -> view.cluster().member(leader).isPresent()
+                        || view.lastWithLeader()
+                                .flatMap(cluster -> cluster.member(leader))
                                 .isPresent())
                 .isPresent();
     }
@@ -114,9 +109,7 @@ public final class SyncEligibility {
         Optional<MemberName> candidate = request.flatMap(FailoverRequest::candidate);
         boolean manualFailover = candidate.isPresent()
                 && request.filter(FailoverRequest::isSwitchover).isEmpty();
-        boolean namedCandidate = syncState(view)
-                .filter(stored -> candidate.isPresent() && isByQuorum(view, stored))
-                .isPresent();
+        boolean namedCandidate = candidate.isPresent() && needsQuorum(view);
         return !fit.isEmpty() && (manualFailover || namedCandidate || allowsOneOf(view, fit));
     }
 
@@ -139,11 +132,8 @@ public final class SyncEligibility {
         boolean requested = request.flatMap(FailoverRequest::candidate)
                 .filter(member::equals)
                 .isPresent();
-        boolean exemptFromSyncKey = requested
-                && (request.filter(FailoverRequest::isSwitchover).isEmpty()
-                        || syncState(view)
-                                .filter(stored -> isByQuorum(view, stored))
-                                .isPresent());
+        boolean exemptFromSyncKey =
+                requested && (request.filter(FailoverRequest::isSwitchover).isEmpty() || needsQuorum(view));
         return exemptFromSyncKey
                 || syncState(view).map(stored -> stored.includes(member)).orElse(true);
     }
@@ -198,7 +188,7 @@ public final class SyncEligibility {
 
     /** Whether the history key ends on an older timeline than this member's, as after a restore of the DCS. */
     private static boolean isDcsHistoryStale(View view, ServerFacts facts) {
-        return view.cluster().history().current().orElse(Timeline.FIRST).isBefore(facts.timeline());
+        return view.publishedTimeline().isBefore(facts.timeline());
     }
 
     private static boolean isNotAhead(ServerFacts facts, Peers.Asked peers, MemberName member) {
@@ -209,9 +199,5 @@ public final class SyncEligibility {
 
     private static Stream<MemberName> listedMembers(SyncState stored) {
         return Stream.concat(Stream.of(stored.leader()), stored.standbys().stream());
-    }
-
-    private static boolean isMember(Cluster cluster, MemberName member) {
-        return cluster.member(member).isPresent();
     }
 }

@@ -9,7 +9,6 @@ import io.regent.agent.view.View;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
-import io.regent.postgres.PostgresState.Running;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import java.time.Duration;
@@ -36,14 +35,11 @@ public final class SyncMaintenance {
     private SyncMaintenance() {}
 
     public static Optional<Decision> decide(View view) {
-        boolean primary = view.postgres() instanceof Running(ServerFacts facts) && facts.role() == Role.PRIMARY;
-        if (!primary || view.answers().sync().failed()) {
-            return Decisions.none();
-        }
-        ServerFacts facts = ((Running) view.postgres()).facts();
-        return Synchronous.isOn(view)
-                ? removeBypassedStandbys(view, facts).or(() -> maintain(view, facts))
-                : turnOff(view, facts);
+        return view.factsAs(Role.PRIMARY)
+                .filter(_ -> !view.answers().sync().failed())
+                .flatMap(facts -> Synchronous.isOn(view)
+                        ? removeBypassedStandbys(view, facts).or(() -> maintain(view, facts))
+                        : turnOff(view, facts));
     }
 
     /**
@@ -167,7 +163,7 @@ public final class SyncMaintenance {
      */
     private static boolean isSyncKeyBacked(View view, ServerFacts facts) {
         return Synchronous.syncKey(view)
-                .filter(stored -> SyncTarget.isLeader(stored, view.me()))
+                .filter(stored -> stored.isLeader(view.me()))
                 .filter(CommitGuarantee.of(facts.sync().names())::backs)
                 .isPresent();
     }

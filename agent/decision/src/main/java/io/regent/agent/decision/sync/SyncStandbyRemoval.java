@@ -4,16 +4,11 @@ import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
 import io.regent.agent.decision.Decisions;
 import io.regent.agent.decision.Rule;
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DcsView;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
-import io.regent.dcs.SyncState;
-import io.regent.postgres.PostgresState.Running;
 import io.regent.postgres.Role;
-import io.regent.postgres.ServerFacts;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.Optional;
 
 /**
@@ -26,8 +21,7 @@ public final class SyncStandbyRemoval {
     private SyncStandbyRemoval() {}
 
     public static Optional<Decision> decide(View view) {
-        boolean standby = view.postgres() instanceof Running(ServerFacts facts) && facts.role() == Role.STANDBY;
-        return standby ? awaitRemoval(view) : Decisions.none();
+        return view.factsAs(Role.STANDBY).flatMap(_ -> awaitRemoval(view));
     }
 
     /** Waits while the sync key lists this member as a standby, whether or not its server runs. */
@@ -36,15 +30,11 @@ public final class SyncStandbyRemoval {
                 && !view.hasWriteHold()
                 && view.dcs() instanceof DcsView.Seen
                 && view.lease() instanceof Lease.HeldByOther
-                && Synchronous.syncKey(view).map(SyncState::standbys).orElse(Collections.emptySortedSet()).stream()
-                        .anyMatch(
-                                name -> name.value().equalsIgnoreCase(view.me().value()));
+                && Synchronous.syncKey(view)
+                        .filter(key -> key.isStandby(view.me()))
+                        .isPresent();
         Duration maxWait = view.settings().atLeastNormalLease().loopWait().multipliedBy(2);
-        boolean waitedLongEnough = view.memory()
-                .sync()
-                .removalRequestedAt()
-                .filter(since -> view.now() - since >= maxWait.toNanos())
-                .isPresent();
+        boolean waitedLongEnough = view.hasLasted(view.memory().sync().removalRequestedAt(), maxWait);
         return isSynchronous && !waitedLongEnough ? Decisions.waits(Rule.AWAIT_SYNC_REMOVAL) : Decisions.none();
     }
 
@@ -55,7 +45,7 @@ public final class SyncStandbyRemoval {
 
     /** When this member first requested its removal; empty if it no longer does after this decision. */
     public static Optional<Long> requestedAt(View view, Decision decision) {
-        boolean stopping = view.work() instanceof BackgroundWork.Running
+        boolean stopping = view.isBusy()
                 || decision.action() instanceof Action.Restart
                 || decision.action() instanceof Action.Clone
                 || decision.action() instanceof Action.Reinitialize

@@ -78,7 +78,7 @@ public record SyncTarget(SyncNames names, SyncState syncState, boolean blocked) 
     private static SyncTarget strictWithoutStandbys(
             MemberName me, SyncModeSettings wantedSync, Optional<SyncState> syncState) {
         return syncState
-                .filter(stored -> isLeader(stored, me))
+                .filter(stored -> stored.isLeader(me))
                 .filter(stored -> !stored.standbys().isEmpty())
                 .map(stored -> new SyncTarget(namesFor(stored, wantedSync.quorum()), stored, true))
                 .orElseGet(() -> new SyncTarget(placeholder(wantedSync), withoutStandbys(me), true));
@@ -103,11 +103,6 @@ public record SyncTarget(SyncNames names, SyncState syncState, boolean blocked) 
     public static SyncNames placeholder(SyncModeSettings wantedSync) {
         List<String> reserved = List.of(PLACEHOLDER);
         return wantedSync.quorum() ? SyncNames.anyOf(1, reserved) : SyncNames.allOf(reserved);
-    }
-
-    /** Whether the member is the leader in the sync state; case-insensitive. */
-    static boolean isLeader(SyncState syncState, MemberName member) {
-        return syncState.isLeader(member);
     }
 
     /** The members' standby names in PostgreSQL. */

@@ -22,7 +22,7 @@ public final class SyncVotes {
      */
     public static boolean provesAllCommits(
             SyncState syncState, SyncModeSettings wantedSync, MemberName candidate, Collection<MemberName> notAhead) {
-        if (SyncTarget.isLeader(syncState, candidate)) {
+        if (syncState.isLeader(candidate)) {
             return true;
         }
         if (!wantedSync.quorum() && syncState.quorum() == 0) {

@@ -80,9 +80,7 @@ public final class Synchronous {
      * The {@code synchronous_standby_names} of a running server, or the value set in this HA cycle for a stopped one.
      */
     static Optional<SyncNames> inForce(View view) {
-        return view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                ? Optional.of(facts.sync().names())
-                : view.answers().sync().last();
+        return view.facts().map(facts -> facts.sync().names()).or(view.answers().sync()::last);
     }
 
     /** Whether a running server shows standby names, but may still acknowledge commits without waiting for them. */

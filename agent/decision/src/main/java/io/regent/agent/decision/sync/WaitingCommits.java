@@ -39,7 +39,7 @@ public final class WaitingCommits {
 
     /** The unacknowledged WAL to remember for the next HA cycle; empty if there is none. */
     public static Optional<UnconfirmedWal> after(View view) {
-        return primary(view)
+        return view.factsAs(Role.PRIMARY)
                 .filter(facts -> requiredAcknowledgements(facts) > 0 || waitsForCheckpointer(facts))
                 .flatMap(facts -> view.memory()
                         .replication()
@@ -52,7 +52,7 @@ public final class WaitingCommits {
 
     /** The WAL that has been unacknowledged for at least {@link #ACKNOWLEDGEMENT_LIMIT}. */
     static Optional<UnconfirmedWal> overdue(View view) {
-        return after(view).filter(waiting -> view.now() - waiting.since() >= ACKNOWLEDGEMENT_LIMIT.toNanos());
+        return after(view).filter(waiting -> !view.isWithin(waiting.since(), ACKNOWLEDGEMENT_LIMIT));
     }
 
     /**
@@ -79,7 +79,7 @@ public final class WaitingCommits {
     private static Optional<Lsn> expectedLsn(View view) {
         return overdue(view)
                 .map(UnconfirmedWal::end)
-                .or(() -> primary(view)
+                .or(() -> view.factsAs(Role.PRIMARY)
                         .flatMap(
                                 facts -> view.memory().replication().lastLsn().filter(lsn -> isConfirmed(facts, lsn))));
     }
@@ -100,7 +100,7 @@ public final class WaitingCommits {
 
     /** Whether commits wait because too few synchronous standbys have flushed the WAL, and not for its replay or for the checkpointer. */
     public static boolean awaitWalTransfer(View view) {
-        return primary(view)
+        return view.factsAs(Role.PRIMARY)
                 .filter(facts ->
                         requiredAcknowledgements(facts) > 0 && facts.flushed().isAfter(flushedByStandbys(view)))
                 .isPresent();
@@ -108,7 +108,7 @@ public final class WaitingCommits {
 
     /** The highest LSN that as many synchronous standbys have flushed as a commit needs; {@link Lsn#NONE} if too few are connected. */
     public static Lsn flushedByStandbys(View view) {
-        return primary(view)
+        return view.factsAs(Role.PRIMARY)
                 .flatMap(facts -> facts.senders().stream()
                         .filter(sender -> CommitGuarantee.of(facts.sync().names())
                                 .names()
@@ -122,7 +122,7 @@ public final class WaitingCommits {
 
     /** Whether fewer synchronous standbys stream from this primary than a commit needs, as just after a promotion. */
     public static boolean lackStandbys(View view) {
-        return primary(view)
+        return view.factsAs(Role.PRIMARY)
                 .filter(facts -> facts.sync().names() instanceof SyncNames.Listed listed
                         && StreamingStandby.confirmed(facts, Lsn.NONE).size() < listed.number())
                 .isPresent();
@@ -202,7 +202,7 @@ public final class WaitingCommits {
 
     /** Describes the standbys that commits wait for. */
     public static Optional<String> describe(View view) {
-        return primary(view).flatMap(facts -> overdue(view).map(waiting -> describe(facts, waiting)));
+        return view.factsAs(Role.PRIMARY).flatMap(facts -> overdue(view).map(waiting -> describe(facts, waiting)));
     }
 
     private static String describe(ServerFacts facts, UnconfirmedWal waiting) {
@@ -255,11 +255,5 @@ public final class WaitingCommits {
     private static int requiredAcknowledgements(ServerFacts facts) {
         boolean waits = !facts.sync().pending() || facts.sync().queue().isPresent();
         return waits && facts.sync().names() instanceof SyncNames.Listed listed ? listed.number() : 0;
-    }
-
-    private static Optional<ServerFacts> primary(View view) {
-        return view.postgres() instanceof PostgresState.Running(ServerFacts facts) && facts.role() == Role.PRIMARY
-                ? Optional.of(facts)
-                : Optional.empty();
     }
 }

@@ -83,7 +83,7 @@ final class AgentShutdown {
                 && view.isPrimary()
                 && !MemberSelection.others(view).isEmpty();
         return expectsSuccessor && view.peers() instanceof Peers.NotAsked
-                ? Decisions.of(new Action.QueryPeers(MemberSelection.others(view)), Rule.CHECK_CANDIDATES)
+                ? MemberSelection.query(view, Rule.CHECK_CANDIDATES)
                 : Decisions.none();
     }
 

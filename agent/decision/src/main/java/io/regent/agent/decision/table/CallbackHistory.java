@@ -2,8 +2,6 @@ package io.regent.agent.decision.table;
 
 import io.regent.agent.decision.Action;
 import io.regent.agent.decision.Decision;
-import io.regent.agent.view.BackgroundWork;
-import io.regent.agent.view.BackgroundWork.Running;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
@@ -41,7 +39,7 @@ public record CallbackHistory(
         if (decision.action() instanceof Action.Clone || decision.action() instanceof Action.Reinitialize) {
             return finalStop();
         }
-        if (view.work() instanceof Running) {
+        if (view.isBusy()) {
             return unchanged();
         }
         return switch (view.postgres()) {
@@ -117,8 +115,7 @@ public record CallbackHistory(
     }
 
     private static boolean wasDemoted(View view) {
-        boolean justNow = view.work() instanceof BackgroundWork.Succeeded(Task task) && task == Task.DEMOTE;
-        return justNow
+        return view.hasSucceeded(Task.DEMOTE)
                 || view.memory().server().releasingLease()
                 || view.memory().server().demoting().isPresent();
     }

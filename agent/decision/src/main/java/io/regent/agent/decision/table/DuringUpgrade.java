@@ -14,8 +14,6 @@ import io.regent.dcs.Initialization;
 import io.regent.dcs.operation.UpgradeRecord;
 import io.regent.dcs.operation.UpgradeRecord.Step;
 import io.regent.postgres.PostgresState;
-import io.regent.postgres.Role;
-import io.regent.postgres.ServerFacts;
 import io.regent.postgres.wal.SystemIdentifier;
 import java.time.Duration;
 import java.util.Optional;
@@ -65,7 +63,7 @@ final class DuringUpgrade {
             return stop(view, upgrade);
         }
         if (view.lease() instanceof Lease.Held && !leadsUpgrade(view, upgrade)) {
-            return Decisions.of(new Action.ReleaseLease(Optional.empty()), Rule.UPGRADE_RELEASE);
+            return Decisions.releasesLease(Rule.UPGRADE_RELEASE);
         }
         return view.request().isPresent()
                 ? Decisions.of(
@@ -82,8 +80,7 @@ final class DuringUpgrade {
         }
         boolean replays = !mayWrite
                 && upgrade.isAt(Step.UPGRADING)
-                && view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                && facts.replay()
+                && view.replay()
                         .filter(replay ->
                                 !replay.replayed().isAfter(upgrade.checkpoint().lsn()))
                         .isPresent();
@@ -116,7 +113,7 @@ final class DuringUpgrade {
         }
         boolean stoppedAsPrimary = view.shutdownCheckpointLsn().isPresent()
                 && !view.memory().server().releasingLease()
-                && view.memory().server().lastRole().equals(Optional.of(Role.PRIMARY));
+                && view.wasPrimary();
         if (leadsUpgrade(view, upgrade) && stoppedAsPrimary && view.wantsPrimary()) {
             return StartInPlace.decide(view, Rule.UPGRADE_START);
         }
@@ -142,6 +139,6 @@ final class DuringUpgrade {
         boolean down = view.postgres() instanceof PostgresState.Stopped
                 || isDataBeingUpgraded(view)
                 || (view.isWithoutData() && !view.isPrimary());
-        return !down || view.work() instanceof BackgroundWork.Running;
+        return !down || view.isBusy();
     }
 }

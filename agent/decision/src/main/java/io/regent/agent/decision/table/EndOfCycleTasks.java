@@ -1,8 +1,5 @@
 package io.regent.agent.decision.table;
 
-import io.regent.agent.decision.Action;
-import io.regent.agent.decision.Decision;
-import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.failsafe.FailsafeTopology;
 import io.regent.agent.decision.slots.LogicalSlots;
 import io.regent.agent.decision.slots.NextRegistry;
@@ -11,7 +8,6 @@ import io.regent.agent.decision.slots.WantedSlots;
 import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.decision.sync.WaitingCommits;
 import io.regent.agent.view.BackgroundWork;
-import io.regent.agent.view.DcsView;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Settings;
 import io.regent.agent.view.View;
@@ -67,7 +63,7 @@ public record EndOfCycleTasks(
         if (notInitialized || !(view.postgres() instanceof Running(ServerFacts facts))) {
             return NONE;
         }
-        if (view.dcs() instanceof DcsView.Unreachable || view.lease() instanceof Lease.Unknown) {
+        if (view.lacksDcs()) {
             return withoutDcs(view, facts);
         }
         boolean leads = view.lease() instanceof Lease.Held && (facts.role() == Role.PRIMARY || !view.wantsPrimary());
@@ -81,7 +77,7 @@ public record EndOfCycleTasks(
                 slots(view, facts),
                 leads ? NextRegistry.toWrite(view, facts) : Optional.empty(),
                 FailsafeTopology.toPublish(view),
-                leads ? historyOf(view, facts) : Optional.empty(),
+                Optional.of(facts.timeline()).filter(own -> leads && !own.equals(view.publishedTimeline())),
                 followsPrimary(view) && isReplayPaused(view, facts));
     }
 
@@ -91,11 +87,10 @@ public record EndOfCycleTasks(
      * reached that timeline, and a member on an older timeline than the published one cannot be promoted.
      */
     public static Optional<Timeline> historyAtShutdown(View view) {
-        Timeline published = view.cluster().history().current().orElse(Timeline.FIRST);
         return view.stopping()
                         && view.isOfThisCluster()
                         && view.shutdownCheckpointLsn().isPresent()
-                ? view.timeline().filter(published::isBefore)
+                ? view.timeline().filter(view.publishedTimeline()::isBefore)
                 : Optional.empty();
     }
 
@@ -123,9 +118,7 @@ public record EndOfCycleTasks(
         boolean failsafe = view.settings().failsafe()
                 && (facts.role() == Role.PRIMARY
                         ? view.isConfirmedLeader()
-                        : view.notice()
-                                .filter(notice -> notice.isActiveAt(view.now()))
-                                .isPresent());
+                        : view.activeNotice().isPresent());
         return failsafe
                 ? new EndOfCycleTasks(
                         Optional.empty(),
@@ -142,9 +135,7 @@ public record EndOfCycleTasks(
      * queried.
      */
     public static SortedMap<String, Lsn> slotLsns(View view) {
-        return view.postgres() instanceof Running(ServerFacts facts)
-                ? slotLsns(view, facts)
-                : Collections.emptySortedMap();
+        return view.facts().map(facts -> slotLsns(view, facts)).orElse(Collections.emptySortedMap());
     }
 
     private static SortedMap<String, Lsn> slotLsns(View view, ServerFacts facts) {
@@ -178,10 +169,7 @@ public record EndOfCycleTasks(
 
     /** The value of {@code retain_slots}: the slots of all members, including this one, except permanent slots. */
     private static List<String> retained(View view) {
-        var retained = new TreeSet<>(NextMemory.after(view, new Decision(new Action.Wait(), Rule.LEAD))
-                .slots()
-                .seen()
-                .keySet());
+        var retained = new TreeSet<>(SlotUse.lastNeededAt(view).keySet());
         retained.add(SlotName.of(view.me().value()));
         view.settings().slots().permanent().forEach(retained::remove);
         return List.copyOf(retained);
@@ -194,14 +182,5 @@ public record EndOfCycleTasks(
         return noTaskRuns && view.cluster().leader().isPresent()
                 ? Optional.of(WantedSlots.of(view, facts))
                 : Optional.empty();
-    }
-
-    private static Optional<Timeline> historyOf(View view, ServerFacts facts) {
-        boolean alreadyPublished = view.cluster()
-                .history()
-                .current()
-                .map(facts.timeline()::equals)
-                .orElse(facts.timeline().equals(Timeline.FIRST));
-        return alreadyPublished ? Optional.empty() : Optional.of(facts.timeline());
     }
 }

@@ -23,7 +23,6 @@ import io.regent.agent.decision.sync.StalledStreams;
 import io.regent.agent.decision.sync.SyncStandbyRemoval;
 import io.regent.agent.decision.sync.Synchronous;
 import io.regent.agent.decision.sync.WaitingCommits;
-import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.BackgroundWork.Impossible;
 import io.regent.agent.view.BackgroundWork.NotReady;
 import io.regent.agent.view.DcsView;
@@ -46,7 +45,6 @@ import io.regent.agent.view.WalArrival;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
-import io.regent.postgres.Divergence;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
@@ -73,7 +71,7 @@ public final class NextMemory {
                         leaderlessSince(view),
                         promotionAwaitedSince(view, decision),
                         successorAwaitedSince(view, decision),
-                        Episodes.lacksDcs(view)
+                        view.lacksDcs()
                                 ? Optional.of(view.now())
                                 : view.memory().leadership().dcsFailedAt(),
                         Episodes.after(view)),
@@ -114,18 +112,13 @@ public final class NextMemory {
     }
 
     private static boolean leaseWon(View view) {
-        return switch (view.lease()) {
-            case Lease.Held _, Lease.Claimed _, Lease.Unknown _ -> view.hasWonLease();
-            case Lease.Vacant _, Lease.Lost _, Lease.HeldByOther _ -> false;
-        };
+        return mayHoldLease(view.lease()) && view.hasWonLease();
     }
 
     private static Optional<Cluster> lastClusterWithLeader(View view) {
         boolean hasLeader = view.dcs() instanceof DcsView.Seen(Cluster cluster)
                 && cluster.leader().isPresent();
-        return hasLeader
-                ? Optional.of(view.cluster())
-                : view.memory().leadership().lastWithLeader();
+        return hasLeader ? Optional.of(view.cluster()) : view.lastWithLeader();
     }
 
     /**
@@ -183,9 +176,8 @@ public final class NextMemory {
             case Action.Demote(Demotion kind) -> kind == Demotion.GRACEFUL || kind == Demotion.IMMEDIATE;
             case Action.ReleaseLease _ -> false;
             case Action.Question _, Action.Command _ -> {
-                boolean busy = view.work() instanceof BackgroundWork.Running;
                 boolean runs = view.postgres() instanceof PostgresState.Running;
-                yield view.memory().server().releasingLease() && (busy || !runs) && mayHoldLease(view.lease());
+                yield view.memory().server().releasingLease() && (view.isBusy() || !runs) && mayHoldLease(view.lease());
             }
         };
     }
@@ -249,14 +241,16 @@ public final class NextMemory {
             case Action.Question _, Action.Command _ -> false;
         };
         boolean resumed = view.memory().paused() && !view.paused();
-        boolean historiesAgree = view.divergence().orElse(null) instanceof Divergence.Follows;
         if (mayHaveDiverged
-                || ((view.leaderChanged() || RunningStandby.isUpstreamChangeUnfinished(view)) && !historiesAgree)) {
+                || ((view.leaderChanged() || RunningStandby.isUpstreamChangeUnfinished(view))
+                        && !view.historiesAgree())) {
             return true;
         }
         boolean cannotHaveDiverged =
                 (view.lease() instanceof Lease.Held && view.isPrimary()) || RunningStandby.streamsFromLeader(view);
-        return (resumed || view.memory().replication().divergenceDue()) && !historiesAgree && !cannotHaveDiverged;
+        return (resumed || view.memory().replication().divergenceDue())
+                && !view.historiesAgree()
+                && !cannotHaveDiverged;
     }
 
     private static boolean recoveryUsed(View view, Decision decision) {
@@ -308,9 +302,9 @@ public final class NextMemory {
     }
 
     private static Optional<Lsn> lastLsn(View view) {
-        return view.postgres() instanceof PostgresState.Running(ServerFacts facts)
-                ? Optional.of(facts.position().lsn())
-                : view.memory().replication().lastLsn();
+        return view.facts()
+                .map(facts -> facts.position().lsn())
+                .or(view.memory().replication()::lastLsn);
     }
 
     private static RewindMemory rewind(View view, Decision decision) {
@@ -331,7 +325,7 @@ public final class NextMemory {
     private static boolean shouldResetRewind(View view, Decision decision) {
         boolean resumed = view.memory().paused() && !view.paused();
         return RunningStandby.streamsFromLeader(view)
-                || view.divergence().orElse(null) instanceof Divergence.Follows
+                || view.historiesAgree()
                 || decision.action() instanceof Action.Clone
                 || decision.action() instanceof Action.Reinitialize
                 || resumed
@@ -340,12 +334,9 @@ public final class NextMemory {
     }
 
     private static boolean leaderChangedTimeline(View view) {
-        Optional<Timeline> before = view.memory()
-                .leadership()
-                .lastWithLeader()
-                .flatMap(Cluster::leaderMember)
-                .flatMap(Member::timeline);
-        Optional<Timeline> now = view.cluster().leaderMember().flatMap(Member::timeline);
+        Optional<Timeline> before =
+                view.lastWithLeader().flatMap(Cluster::leaderMember).flatMap(Member::timeline);
+        Optional<Timeline> now = view.leaderTimeline();
         return before.isPresent() && now.isPresent() && !now.equals(before);
     }
 }

@@ -14,7 +14,6 @@ import io.regent.agent.view.Lease;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.postgres.PostgresState;
-import io.regent.postgres.Role;
 import java.util.Optional;
 
 /** Decides while a background task runs. The leader keeps renewing its lease. Without the lease, any task that could produce a primary is stopped. */
@@ -98,8 +97,6 @@ public final class WhileBusy {
         if (view.isPrimary() && !needsNoDemotion(view, running.task())) {
             return Decisions.demotes(Demotion.IMMEDIATE_NOLOCK, Rule.BUSY_WITHOUT_LOCK);
         }
-        boolean wasPrimary =
-                view.memory().server().lastRole().filter(Role.PRIMARY::equals).isPresent();
         return switch (running.task()) {
             case PROMOTE ->
                 running.committed()
@@ -107,7 +104,7 @@ public final class WhileBusy {
                         : Decisions.of(new Action.CancelTask(), Rule.CANCEL_PROMOTION);
             case START_PRIMARY -> Decisions.demotes(Demotion.IMMEDIATE_NOLOCK, Rule.BUSY_WITHOUT_LOCK);
             case RESTART ->
-                wasPrimary
+                view.wasPrimary()
                         ? Decisions.demotes(Demotion.IMMEDIATE_NOLOCK, Rule.BUSY_WITHOUT_LOCK)
                         : Decisions.waits(Rule.BUSY);
             case START_STANDBY -> whileStandbyStarts(view).or(() -> Decisions.waits(Rule.BUSY));

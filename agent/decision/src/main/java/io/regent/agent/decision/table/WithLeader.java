@@ -25,7 +25,6 @@ import io.regent.agent.decision.sync.SyncBeforeWriting;
 import io.regent.agent.decision.sync.SyncEligibility;
 import io.regent.agent.decision.sync.SyncMaintenance;
 import io.regent.agent.decision.sync.WaitingCommits;
-import io.regent.agent.view.BackgroundWork.Failed;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.Peers;
@@ -96,23 +95,22 @@ final class WithLeader {
                 .filter(view.me()::equals)
                 .isPresent();
         if (view.paused() && !isNamedCandidate) {
-            return release(Rule.RELEASE_STANDBY_PAUSED);
+            return Decisions.releasesLease(Rule.RELEASE_STANDBY_PAUSED);
         }
         if (view.loginFailure().isPresent()) {
-            return release(Rule.RELEASE_WITHOUT_LOGIN);
+            return Decisions.releasesLease(Rule.RELEASE_WITHOUT_LOGIN);
         }
         if (view.postgres() instanceof Unresponsive) {
             return Decisions.demotes(Demotion.IMMEDIATE, Rule.STOP_UNRESPONSIVE_STANDBY);
         }
         if (FailsafeTopology.excludesThisMember(view)) {
-            return release(Rule.RELEASE_UNLISTED);
+            return Decisions.releasesLease(Rule.RELEASE_UNLISTED);
         }
-        if (view.work() instanceof Failed(Task task, String _) && task == Task.PROMOTE) {
+        if (view.hasFailed(Task.PROMOTE)) {
             return Optional.of(releaseAfterSyncUpdate(view, Rule.RELEASE_AFTER_FAILED_PROMOTION));
         }
         return LinkedClusterWait.beforeWriting(view).or(() -> switch (view.peers()) {
-            case Peers.NotAsked _ ->
-                Decisions.of(new Action.QueryPeers(MemberSelection.others(view)), Rule.CHECK_BEFORE_PROMOTION);
+            case Peers.NotAsked _ -> MemberSelection.query(view, Rule.CHECK_BEFORE_PROMOTION);
             case Peers.Asked peers -> checkAndPromote(view, peers, isNamedCandidate);
         });
     }
@@ -124,16 +122,16 @@ final class WithLeader {
      */
     private static Optional<Decision> checkAndPromote(View view, Peers.Asked peers, boolean isNamedCandidate) {
         if (peers.hasPrimary()) {
-            return release(Rule.RELEASE_PRIMARY_ALIVE);
+            return Decisions.releasesLease(Rule.RELEASE_PRIMARY_ALIVE);
         }
         if (NewerHistory.exists(view) && !isNamedCandidate) {
-            return release(Rule.RELEASE_BEHIND_TIMELINE);
+            return Decisions.releasesLease(Rule.RELEASE_BEHIND_TIMELINE);
         }
         if (isPeerAhead(view, peers)) {
-            return release(Rule.RELEASE_PEER_AHEAD);
+            return Decisions.releasesLease(Rule.RELEASE_PEER_AHEAD);
         }
         if (mustNotLead(view, peers)) {
-            return release(Rule.RELEASE_NOT_SYNC);
+            return Decisions.releasesLease(Rule.RELEASE_NOT_SYNC);
         }
         return DeletedLeaderKey.beforePromotion(view, peers)
                 .or(() -> Abandonment.beforePromotion(view, peers))
@@ -150,7 +148,7 @@ final class WithLeader {
      */
     private static boolean isPeerAhead(View view, Peers.Asked peers) {
         return !view.hasWonLease()
-                && Candidacy.request(view).isEmpty()
+                && view.dueFailoverRequest().isEmpty()
                 && view.postgres() instanceof Running(ServerFacts facts)
                 && peers.answers().keySet().stream()
                         .anyMatch(member -> Candidacy.whyPeerIsBetter(view, facts, peers, member, Optional.empty())
@@ -233,9 +231,5 @@ final class WithLeader {
                 ? SyncBeforeLeaseRelease.decide(view, Decisions::none)
                 : Decisions.none();
         return others.orElseGet(() -> new Decision(new Action.ReleaseLease(Optional.empty()), rule));
-    }
-
-    private static Optional<Decision> release(Rule rule) {
-        return Decisions.of(new Action.ReleaseLease(Optional.empty()), rule);
     }
 }

@@ -6,13 +6,10 @@ import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.failsafe.FailsafeRules;
 import io.regent.agent.decision.server.FormerPrimary;
 import io.regent.agent.view.BackgroundWork.Running;
-import io.regent.agent.view.DcsView;
 import io.regent.agent.view.Demotion;
-import io.regent.agent.view.Lease;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.View;
 import io.regent.postgres.PostgresState;
-import io.regent.postgres.Role;
 import java.util.Optional;
 
 /**
@@ -24,8 +21,7 @@ final class WithoutDcs {
     private WithoutDcs() {}
 
     static Optional<Decision> decide(View view) {
-        boolean unreachable = view.dcs() instanceof DcsView.Unreachable || view.lease() instanceof Lease.Unknown;
-        if (!unreachable) {
+        if (!view.lacksDcs()) {
             return Decisions.none();
         }
         if (view.paused()) {
@@ -59,12 +55,10 @@ final class WithoutDcs {
         if (view.isPrimary() && !WhileBusy.needsNoDemotion(view, task)) {
             return demotes(view);
         }
-        boolean wasPrimary =
-                view.memory().server().lastRole().filter(Role.PRIMARY::equals).isPresent();
         return switch (task) {
             case DEMOTE -> Decisions.waits(Rule.DCS_UNREACHABLE_DEMOTING);
             case PROMOTE, START_PRIMARY -> demotes(view);
-            case RESTART -> wasPrimary ? demotes(view) : Decisions.waits(Rule.DCS_UNREACHABLE_STANDBY);
+            case RESTART -> view.wasPrimary() ? demotes(view) : Decisions.waits(Rule.DCS_UNREACHABLE_STANDBY);
             case BOOTSTRAP, CUSTOM_BOOTSTRAP, CLONE, START_STANDBY, FOLLOW, COPY_SLOTS, FETCH_WAL, REWIND, RECOVER ->
                 Decisions.waits(Rule.DCS_UNREACHABLE);
         };

@@ -23,13 +23,31 @@ final class Heard {
     private static Peers withoutPrimaries(Peers peers) {
         return each(
                 peers,
-                said -> new Reached(false, said.position(), said.timeline(), said.tags(), said.watchdogFailed()));
+                said -> new Reached(
+                        false,
+                        said.position(),
+                        said.timeline(),
+                        said.tags(),
+                        said.watchdogFailed(),
+                        Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     static Peers withoutPositions(Peers peers) {
         return each(
                 peers,
-                said -> new Reached(said.accepting(), Lsn.NONE, Optional.empty(), said.tags(), said.watchdogFailed()));
+                said -> new Reached(
+                        said.accepting(),
+                        Lsn.NONE,
+                        Optional.empty(),
+                        said.tags(),
+                        said.watchdogFailed(),
+                        Optional.empty(),
+                        false,
+                        Optional.empty(),
+                        Optional.empty()));
     }
 
     private static Peers each(Peers peers, UnaryOperator<Reached> instead) {

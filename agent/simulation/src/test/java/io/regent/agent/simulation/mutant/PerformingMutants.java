@@ -143,7 +143,7 @@ final class PerformingMutants {
                     WHOLE.under(KILL_SERVER, SWITCHOVER, FAILOVER)
                             .patched(Patch.decision(
                                     "decision/outage/LeaderOutage",
-                                    "return withinWaitForOthers &&",
+                                    "return !view.isLeaderlessForTtl() &&",
                                     "return true &&"))),
             new Mutant(
                     "TELLS_NO_SCRIPT_OF_A_NEW_ROLE",

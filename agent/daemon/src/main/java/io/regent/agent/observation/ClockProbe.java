@@ -1,9 +1,7 @@
 package io.regent.agent.observation;
 
 import io.regent.agent.clock.Clocks;
-import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
-import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.StatusSource;
 import io.regent.restapi.client.MemberApi;
 import io.regent.restapi.client.MemberRequest;
@@ -18,41 +16,30 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Compares this host's clock with those of the other members, through their health checks. It writes nothing to the DCS. */
-public final class ClockProbe implements AutoCloseable {
+public final class ClockProbe extends MemberProbe {
     private static final Logger LOG = LoggerFactory.getLogger(ClockProbe.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration INTERVAL = Duration.ofSeconds(10);
     private static final Duration INTERVAL_WHILE_CONFIRMED = Duration.ofMinutes(10);
 
     private final Clocks clocks;
-    private final StatusSource status;
     private final Supplier<? extends MemberApi> members;
-    private final RepeatedProbe probe;
     private Deadline nextComparison;
     private boolean wasInDoubt;
 
     public ClockProbe(Clocks clocks, StatusSource status, Supplier<? extends MemberApi> members) {
+        super(clocks.monotonic(), "clock probe", () -> INTERVAL, status);
         this.clocks = clocks;
-        this.status = status;
         this.members = members;
-        this.probe = new RepeatedProbe(clocks.monotonic(), "clock probe", INTERVAL, this::compareIfDue);
-        this.nextComparison = new Deadline(clocks.monotonic().nanos());
-    }
-
-    public void start() {
-        probe.start();
+        this.nextComparison = new Deadline(clock.nanos());
     }
 
     @Override
-    public void close() {
-        probe.close();
-    }
-
-    private void compareIfDue() {
-        long now = clocks.monotonic().nanos();
+    void check() {
+        long now = clock.nanos();
         if (!clocks.wall().isConfirmed() || nextComparison.passedAt(now)) {
             nextComparison = Deadline.after(now, INTERVAL_WHILE_CONFIRMED);
-            clocks.wall().compareWith(timesOfOthers(status.snapshot()));
+            clocks.wall().compareWith(timesOfOthers());
         }
         Optional<String> doubt = clocks.wall().doubt();
         if (doubt.isPresent() && !wasInDoubt) {
@@ -63,9 +50,8 @@ public final class ClockProbe implements AutoCloseable {
         wasInDoubt = doubt.isPresent();
     }
 
-    private List<Instant> timesOfOthers(StatusSnapshot snapshot) {
-        return snapshot.dcs().lastRead().orElse(Cluster.EMPTY).members().stream()
-                .filter(member -> !member.name().equals(snapshot.node().name()))
+    private List<Instant> timesOfOthers() {
+        return otherMembers()
                 .flatMap(member -> member.apiUrl().stream())
                 .map(url ->
                         members.get().send(MemberRequest.to(MemberRequest.Method.GET, url, "health"), TIMEOUT, TIMEOUT))

@@ -24,7 +24,7 @@ import org.slf4j.event.Level;
  *
  * <p>A hang, or a second consecutive timeout, fails the health checks without waiting for the HA loop.
  */
-public final class ConnectionProbe implements AutoCloseable {
+public final class ConnectionProbe extends RepeatedProbe {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionProbe.class);
 
     private static final Duration RETRY_DELAY = Duration.ofSeconds(10);
@@ -54,12 +54,10 @@ public final class ConnectionProbe implements AutoCloseable {
      */
     public record Server(Supplier<ConnectionResult> connection, Supplier<Optional<Activity>> activity) {}
 
-    private final MachineClock clock;
     private final Server server;
     private final Supplier<Duration> ttl;
     private final Consumer<Boolean> whenHanging;
     private final Runnable wakeLoop;
-    private final RepeatedProbe probe;
     private volatile Optional<FailedSessions> failedSessions = Optional.empty();
     private volatile boolean primary;
     private long sessionsFailSince;
@@ -84,17 +82,11 @@ public final class ConnectionProbe implements AutoCloseable {
             Supplier<Duration> ttl,
             Consumer<Boolean> whenHanging,
             Runnable wakeLoop) {
-        this.clock = clock;
+        super(clock, "connection probe", () -> STANDBY_INTERVAL);
         this.server = server;
         this.ttl = ttl;
         this.whenHanging = whenHanging;
         this.wakeLoop = wakeLoop;
-        this.probe = new RepeatedProbe(clock, "connection probe", this::nextProbeDelay, this::check);
-    }
-
-    /** Starts the probe's thread. */
-    public void start() {
-        probe.start();
     }
 
     /** Sets whether a server is running that should accept connections, and whether it is a primary. */
@@ -107,7 +99,7 @@ public final class ConnectionProbe implements AutoCloseable {
             promptSessions = 0;
             reset();
         } else if (urgent && ttl.get().compareTo(LeaseTiming.MIN_TTL) < 0) {
-            probe.probeNow();
+            probeNow();
         }
     }
 
@@ -138,12 +130,13 @@ public final class ConnectionProbe implements AutoCloseable {
 
     @Override
     public void close() {
-        probe.close();
+        super.close();
         serverRuns = false;
     }
 
     /** The time until the next probe. There is none after a timeout, because the failed probe has already waited. */
-    private Duration nextProbeDelay() {
+    @Override
+    Duration interval() {
         if (failures > 0) {
             return Duration.ZERO;
         }
@@ -152,9 +145,10 @@ public final class ConnectionProbe implements AutoCloseable {
                 .isPresent()) {
             return Collections.max(List.of(FAILURE_INTERVAL.minus(lastCheckTook), Duration.ZERO));
         }
-        return primary ? Collections.min(List.of(ttl.get().dividedBy(2), STANDBY_INTERVAL)) : STANDBY_INTERVAL;
+        return primary ? Collections.min(List.of(ttl.get().dividedBy(2), STANDBY_INTERVAL)) : super.interval();
     }
 
+    @Override
     void check() {
         if (!serverRuns) {
             return;

@@ -9,34 +9,26 @@ import java.time.Duration;
  * <p>It writes only while PostgreSQL runs, because its file would disturb a directory that is being emptied or filled. An I/O error counts as a response:
  * PostgreSQL detects such errors itself.
  */
-public final class DiskProbe implements AutoCloseable {
+public final class DiskProbe extends RepeatedProbe {
 
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
 
     private final DataDisk disk;
-    private final MachineClock clock;
-    private final RepeatedProbe probe;
     private volatile boolean serverRuns;
     private volatile boolean writing;
     private volatile long noWriteSince;
 
     public DiskProbe(DataDisk disk, MachineClock clock) {
+        super(clock, "disk probe", () -> PROBE_INTERVAL);
         this.disk = disk;
-        this.clock = clock;
         this.noWriteSince = clock.nanos();
-        this.probe = new RepeatedProbe(clock, "disk probe", PROBE_INTERVAL, this::check);
-    }
-
-    /** Starts the probe's thread. */
-    public void start() {
-        probe.start();
     }
 
     /** Sets whether PostgreSQL is running. */
     void watch(boolean running) {
         if (running && !serverRuns) {
             noWriteSince = clock.nanos();
-            probe.probeNow();
+            probeNow();
         }
         serverRuns = running;
     }
@@ -58,11 +50,7 @@ public final class DiskProbe implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        probe.close();
-    }
-
-    private void check() {
+    void check() {
         if (!serverRuns) {
             return;
         }

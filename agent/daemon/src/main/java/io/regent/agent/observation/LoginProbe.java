@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * Tries new logins of the agent's roles periodically. Open sessions outlive a changed password or {@code pg_hba.conf}, so a refusal would
  * otherwise show only at the next restart or failover.
  */
-public final class LoginProbe implements AutoCloseable {
+public final class LoginProbe extends RepeatedProbe {
 
     private static final Logger LOG = LoggerFactory.getLogger(LoginProbe.class);
 
@@ -28,7 +28,6 @@ public final class LoginProbe implements AutoCloseable {
     private final Function<LoginRole, Optional<String>> refusal;
     private final BooleanSupplier usesRewind;
     private final Runnable restoreGrants;
-    private final RepeatedProbe probe;
     private volatile boolean hasSession;
     private volatile List<String> refusals = List.of();
 
@@ -42,18 +41,10 @@ public final class LoginProbe implements AutoCloseable {
             Function<LoginRole, Optional<String>> refusal,
             BooleanSupplier usesRewind,
             Runnable restoreGrants) {
+        super(clock, "login probe", () -> PROBE_INTERVAL);
         this.restoreGrants = restoreGrants;
         this.refusal = refusal;
         this.usesRewind = usesRewind;
-        this.probe = new RepeatedProbe(
-                clock,
-                "login probe",
-                () -> refusals.isEmpty() ? PROBE_INTERVAL : PROBE_INTERVAL_WHILE_REFUSED,
-                this::check);
-    }
-
-    void start() {
-        probe.start();
     }
 
     /** Enables the probe while the agent has a session. Without one, the HA cycle itself reports the refused login. */
@@ -67,11 +58,12 @@ public final class LoginProbe implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        probe.close();
+    Duration interval() {
+        return refusals.isEmpty() ? super.interval() : PROBE_INTERVAL_WHILE_REFUSED;
     }
 
-    private void check() {
+    @Override
+    void check() {
         if (!hasSession) {
             refusals = List.of();
             return;

@@ -3,7 +3,6 @@ package io.regent.agent.observation;
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.view.LeaderFault;
 import io.regent.agent.waiting.TimeLimitedCall;
-import io.regent.dcs.Cluster;
 import io.regent.dcs.ConditionType;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberRole;
@@ -11,10 +10,8 @@ import io.regent.dcs.MemberState;
 import io.regent.dcs.WritesBlocked;
 import io.regent.postgres.RemoteState;
 import io.regent.postgres.Upstream;
-import io.regent.restapi.StatusSnapshot;
 import io.regent.restapi.StatusSource;
 import io.regent.restapi.client.MemberApi;
-import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.MemberStatus;
 import java.time.Duration;
 import java.util.Collections;
@@ -31,9 +28,8 @@ import java.util.function.Supplier;
  * leader's PostgreSQL only when that shows no running primary. A Patroni leader is probed only in failsafe mode,
  * because it queries PostgreSQL for each request.
  */
-public final class PrimaryProbe implements AutoCloseable {
+public final class PrimaryProbe extends MemberProbe {
 
-    private static final Duration REST_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration POSTGRES_TIMEOUT = Duration.ofSeconds(3);
 
     /** Keeps a short lease from multiplying the requests to a healthy leader. */
@@ -51,12 +47,9 @@ public final class PrimaryProbe implements AutoCloseable {
      */
     private static final int WAKEUPS_PER_FAULT = 2;
 
-    private final MachineClock clock;
-    private final StatusSource status;
     private final Supplier<MemberApi> members;
     private final Function<Upstream, RemoteState> servers;
     private final Runnable wakeLoop;
-    private final RepeatedProbe probe;
     private volatile Optional<LeaderFault> fault = Optional.empty();
     private int wakeups;
     private final PublishedProgress progress = new PublishedProgress();
@@ -72,17 +65,14 @@ public final class PrimaryProbe implements AutoCloseable {
             Supplier<MemberApi> members,
             Function<Upstream, RemoteState> servers,
             Runnable wakeLoop) {
-        this.clock = clock;
-        this.status = status;
+        super(
+                clock,
+                "leader probe",
+                () -> Collections.max(List.of(status.snapshot().settings().loopWait(), MIN_PROBE_INTERVAL)),
+                status);
         this.members = members;
         this.servers = servers;
         this.wakeLoop = wakeLoop;
-        this.probe = new RepeatedProbe(clock, "leader probe", this::nextProbeDelay, this::check);
-    }
-
-    /** Starts the probe's thread. */
-    public void start() {
-        probe.start();
     }
 
     /** Called in each HA cycle, so that a shorter {@code loop_wait} also ends the current probe interval. */
@@ -90,7 +80,7 @@ public final class PrimaryProbe implements AutoCloseable {
         Duration before = loopWait;
         loopWait = status.snapshot().settings().loopWait();
         if (loopWait.compareTo(before) < 0) {
-            probe.probeNow();
+            probeNow();
         }
         progress.onCycle(
                 clock.nanos(),
@@ -105,17 +95,12 @@ public final class PrimaryProbe implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        probe.close();
+    Duration interval() {
+        return fault.isPresent() ? PROBE_INTERVAL_DURING_FAULT : super.interval();
     }
 
-    private Duration nextProbeDelay() {
-        return fault.isPresent()
-                ? PROBE_INTERVAL_DURING_FAULT
-                : Collections.max(List.of(status.snapshot().settings().loopWait(), MIN_PROBE_INTERVAL));
-    }
-
-    private void check() {
+    @Override
+    void check() {
         Optional<LeaderFault> before = fault;
         fault = leader().flatMap(leader -> blockedWrites(leader, fetchHealth(members.get(), leader))
                         .map(blocked -> new LeaderFault(leader, blocked)))
@@ -137,15 +122,8 @@ public final class PrimaryProbe implements AutoCloseable {
     }
 
     private Optional<Member> leader() {
-        StatusSnapshot snapshot = status.snapshot();
         // In failsafe mode the leader's member key may have expired, and then nothing says which agent it runs.
-        boolean failsafe = snapshot.safeguards().failsafeActiveAt(clock.nanos());
-        return snapshot.dcs()
-                .lastRead()
-                .filter(_ -> snapshot.settings().wantsPrimary())
-                .flatMap(Cluster::leaderMember)
-                .filter(leader -> (leader.isRegent() || failsafe)
-                        && !leader.name().equals(snapshot.node().name()));
+        return leaderOfWrites().filter(leader -> (leader.isRegent() || isInFailsafeMode()) && !isMe(leader));
     }
 
     private Optional<WritesBlocked> blockedWrites(Member leader, Optional<MemberStatus> answer) {
@@ -185,16 +163,8 @@ public final class PrimaryProbe implements AutoCloseable {
         return reported.isRunning() && !reportsPrimary(reported);
     }
 
-    /** The answer of another agent to {@code GET /health}. */
-    static Optional<MemberStatus> fetchHealth(MemberApi members, Member member) {
-        return member.apiUrl()
-                .map(url -> MemberRequest.to(MemberRequest.Method.GET, url, "health"))
-                .map(request -> members.poll(request, REST_TIMEOUT))
-                .flatMap(MemberStatus::in);
-    }
-
     private RemoteState probeServer(Member member) {
-        return TakeoverProbe.address(member)
+        return address(member)
                 .map(server -> TimeLimitedCall.start(clock, () -> servers.apply(server))
                         .resultWithin(POSTGRES_TIMEOUT, RemoteState.UNREACHABLE))
                 .orElse(RemoteState.UNREACHABLE);

@@ -5,7 +5,6 @@ import io.regent.agent.view.Settings;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.MemberRole;
 import io.regent.postgres.Postgres;
 import io.regent.restapi.StatusSource;
 import java.time.Duration;
@@ -20,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Opens a session at the leader once per {@code ttl}, because the leader cannot find out whether it admits clients from other hosts. A failure counts only
  * if the same login has worked at that leader before, and still works at this member. Otherwise an operator may have intended it.
  */
-final class RemoteSessionProbe implements AutoCloseable {
+final class RemoteSessionProbe extends MemberProbe {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteSessionProbe.class);
 
     private static final Duration RETRY_DELAY = Duration.ofMillis(500);
@@ -31,13 +30,9 @@ final class RemoteSessionProbe implements AutoCloseable {
     /** A leader that stays for so long has no better successor, and further retries would only fill its server log. */
     private static final Duration MAX_REPORT = Duration.ofMinutes(1);
 
-    private final MachineClock clock;
-    private final StatusSource status;
     private final Supplier<Settings> settings;
     private final Postgres postgres;
     private final Runnable whenChanged;
-    private final RepeatedProbe probe;
-    private boolean started;
     private Optional<MemberName> workedAt = Optional.empty();
     private Optional<Long> failsSince = Optional.empty();
     private volatile Optional<MemberName> refusingLeader = Optional.empty();
@@ -48,23 +43,16 @@ final class RemoteSessionProbe implements AutoCloseable {
             Supplier<Settings> settings,
             Postgres postgres,
             Runnable whenChanged) {
-        this.clock = clock;
-        this.status = status;
+        super(clock, "remote session probe", () -> settings.get().ttl(), status);
         this.settings = settings;
         this.postgres = postgres;
         this.whenChanged = whenChanged;
-        this.probe = new RepeatedProbe(
-                clock,
-                "remote session probe",
-                () -> failsSince.isPresent() ? RETRY_DELAY : settings.get().ttl(),
-                this::check);
     }
 
     /** With Patroni's defaults the probe needs no thread. Only the HA loop calls this. */
     void startIfNeeded() {
-        if (!started && settings.get().boundsOutages()) {
-            started = true;
-            probe.start();
+        if (settings.get().boundsOutages()) {
+            start();
         }
     }
 
@@ -74,11 +62,12 @@ final class RemoteSessionProbe implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        probe.close();
+    Duration interval() {
+        return failsSince.isPresent() ? RETRY_DELAY : super.interval();
     }
 
-    private void check() {
+    @Override
+    void check() {
         long began = clock.nanos();
         Optional<Cluster> cluster = status.snapshot().dcs().lastRead();
         Optional<Member> leader = cluster.flatMap(Cluster::leaderMember).filter(this::shouldAdmit);
@@ -118,19 +107,14 @@ final class RemoteSessionProbe implements AutoCloseable {
     private boolean shouldAdmit(Member leader) {
         return settings.get().boundsOutages()
                 && settings.get().rewindAllowed()
-                && !leader.name().equals(status.snapshot().node().name())
+                && !isMe(leader)
                 && (isInFailsafeMode()
                         || (leader.publishesConditions()
-                                && leader.isRunning()
-                                && leader.role().equals(Optional.of(MemberRole.PRIMARY))
+                                && leader.isRunningPrimary()
                                 && leader.writesBlocked().isEmpty()));
     }
 
-    private boolean isInFailsafeMode() {
-        return status.snapshot().safeguards().failsafeActiveAt(clock.nanos());
-    }
-
     private Optional<String> failureAt(Member member) {
-        return TakeoverProbe.address(member).flatMap(postgres::sessionFailure);
+        return address(member).flatMap(postgres::sessionFailure);
     }
 }

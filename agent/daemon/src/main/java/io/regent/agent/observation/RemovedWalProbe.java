@@ -8,37 +8,32 @@ import java.time.Duration;
 import java.util.function.BooleanSupplier;
 
 /** Checks whether a standby that does not stream waits for WAL that its upstream has removed. Its thread starts with the first such standby. */
-public final class RemovedWalProbe implements AutoCloseable {
+public final class RemovedWalProbe extends RepeatedProbe {
 
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
 
+    private final BooleanSupplier needsRemovedWal;
     private final BooleanSupplier selfRepair;
-    private final RepeatedProbe probe;
-
-    private boolean started;
     private volatile boolean notStreaming;
     private volatile boolean removed;
 
     /** @param selfRepair whether the setting is on; without it nobody acts on the result, so nothing is probed */
     public RemovedWalProbe(MachineClock clock, BooleanSupplier needsRemovedWal, BooleanSupplier selfRepair) {
+        super(clock, "removed WAL probe", () -> PROBE_INTERVAL);
+        this.needsRemovedWal = needsRemovedWal;
         this.selfRepair = selfRepair;
-        this.probe = new RepeatedProbe(
-                clock,
-                "removed WAL probe",
-                PROBE_INTERVAL,
-                () -> record(notStreaming && needsRemovedWal.getAsBoolean()));
     }
 
-    private void record(boolean result) {
-        removed = result;
+    @Override
+    void check() {
+        removed = notStreaming && needsRemovedWal.getAsBoolean();
     }
 
     /** Sets the state that the HA cycle has observed, and returns the latest result. Only the HA loop's thread calls it. */
     boolean isRemoved(PostgresState seen) {
         notStreaming = selfRepair.getAsBoolean() && isStandbyWithoutStream(seen);
-        if (notStreaming && !started) {
-            started = true;
-            probe.start();
+        if (notStreaming) {
+            start();
         }
         return notStreaming && removed;
     }
@@ -50,8 +45,7 @@ public final class RemovedWalProbe implements AutoCloseable {
      */
     private static boolean isStandbyWithoutStream(PostgresState seen) {
         return switch (seen) {
-            case PostgresState.Running(ServerFacts facts) ->
-                facts.replay().filter(progress -> !progress.streaming()).isPresent();
+            case PostgresState.Running(ServerFacts facts) -> facts.replay().isPresent() && !facts.isStreaming();
             case PostgresState.Starting(var _, Role role) -> role == Role.STANDBY;
             case PostgresState.Unresponsive server ->
                 server.lastKnown() == Role.STANDBY && server.loginFailure().isPresent();
@@ -60,10 +54,5 @@ public final class RemovedWalProbe implements AutoCloseable {
                     PostgresState.UnreadableData _,
                     PostgresState.Unfinished _ -> false;
         };
-    }
-
-    @Override
-    public void close() {
-        probe.close();
     }
 }

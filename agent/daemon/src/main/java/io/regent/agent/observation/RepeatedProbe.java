@@ -7,32 +7,38 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a probe periodically, on a thread of its own, which may hang with the probed resource. */
-final class RepeatedProbe implements AutoCloseable {
+/** A probe that runs periodically, on a thread of its own, which may hang with the probed resource. */
+abstract class RepeatedProbe implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RepeatedProbe.class);
 
-    private final MachineClock clock;
-    private final Supplier<Duration> interval;
-    private final Runnable check;
+    final MachineClock clock;
+    private final Supplier<Duration> usualInterval;
     private final Thread thread;
+    private boolean started;
     private volatile boolean closed;
 
     /** @param name the name of the thread */
-    RepeatedProbe(MachineClock clock, String name, Duration interval, Runnable check) {
-        this(clock, name, () -> interval, check);
-    }
-
-    /** @param interval the time until the next probe; evaluated after each probe */
-    RepeatedProbe(MachineClock clock, String name, Supplier<Duration> interval, Runnable check) {
+    RepeatedProbe(MachineClock clock, String name, Supplier<Duration> usualInterval) {
+        this.usualInterval = usualInterval;
         this.clock = clock;
-        this.interval = interval;
-        this.check = check;
         this.thread = clock.thread(name, this::repeat);
     }
 
-    void start() {
-        thread.start();
+    /** Probes once. */
+    abstract void check();
+
+    /** The time until the next check; evaluated after each one. */
+    Duration interval() {
+        return usualInterval.get();
+    }
+
+    /** Starts the probe's thread, unless it runs already. For one caller's thread only. */
+    public void start() {
+        if (!started) {
+            started = true;
+            thread.start();
+        }
     }
 
     /** Runs the next probe without waiting for the interval to end. */
@@ -50,7 +56,7 @@ final class RepeatedProbe implements AutoCloseable {
         boolean failing = false;
         while (!closed) {
             try {
-                check.run();
+                check();
                 failing = false;
             } catch (RuntimeException e) {
                 // If the thread ended, the HA loop would rely on the last result for ever.
@@ -59,7 +65,7 @@ final class RepeatedProbe implements AutoCloseable {
                 }
                 failing = true;
             }
-            clock.park(interval.get());
+            clock.park(interval());
         }
     }
 }

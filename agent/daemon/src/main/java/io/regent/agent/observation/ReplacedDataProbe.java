@@ -1,7 +1,6 @@
 package io.regent.agent.observation;
 
 import io.regent.agent.clock.MachineClock;
-import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.Role;
@@ -21,30 +20,21 @@ import java.util.function.Supplier;
  * Detects, without the DCS, that this standby has missed a major upgrade or its rollback: a known member runs a primary with another system identifier. It
  * sends no requests while the standby streams or the DCS is reachable.
  */
-public final class ReplacedDataProbe implements AutoCloseable {
+public final class ReplacedDataProbe extends MemberProbe {
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
     private static final int OK = 200;
 
-    private final MachineClock clock;
-    private final StatusSource status;
     private final Supplier<MemberApi> members;
     private final Runnable wakeLoop;
-    private final RepeatedProbe probe;
 
     private volatile Optional<SystemIdentifier> replaced = Optional.empty();
 
     public ReplacedDataProbe(MachineClock clock, StatusSource status, Supplier<MemberApi> members, Runnable wakeLoop) {
-        this.clock = clock;
-        this.status = status;
+        super(clock, "system identifier probe", () -> PROBE_INTERVAL, status);
         this.members = members;
         this.wakeLoop = wakeLoop;
-        this.probe = new RepeatedProbe(clock, "system identifier probe", PROBE_INTERVAL, this::check);
-    }
-
-    void start() {
-        probe.start();
     }
 
     /** The standby's system identifier, if the latest check has found a primary with another one. */
@@ -53,16 +43,11 @@ public final class ReplacedDataProbe implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        probe.close();
-    }
-
-    private void check() {
+    void check() {
         StatusSnapshot snapshot = status.snapshot();
         replaced = snapshot.server()
                 .facts()
-                .filter(facts -> facts.role() == Role.STANDBY
-                        && !facts.replicationState().equals(Optional.of("streaming")))
+                .filter(facts -> facts.role() == Role.STANDBY && !facts.isStreaming())
                 .filter(_ -> snapshot.dcs().currentClusterAt(clock.nanos()).isEmpty())
                 .map(ServerFacts::system)
                 .filter(localSystemId -> isReplaced(localSystemId, snapshot));
@@ -70,9 +55,8 @@ public final class ReplacedDataProbe implements AutoCloseable {
     }
 
     private boolean isReplaced(SystemIdentifier localSystemId, StatusSnapshot snapshot) {
-        return snapshot.dcs().lastRead().orElse(Cluster.EMPTY).members().stream()
-                .filter(member -> member.isRegent()
-                        && !member.name().equals(snapshot.node().name()))
+        return otherMembers()
+                .filter(Member::isRegent)
                 .flatMap(member -> systemOfPrimary(member, snapshot.node().scope()).stream())
                 .anyMatch(system -> !system.equals(localSystemId.digits()));
     }

@@ -34,7 +34,7 @@ public record ServerProbes(
 
     /** Passes the observed state to the probes, and returns their latest results. A server that is starting or stopping is not expected to respond. */
     public ServerHealth health(PostgresState seen) {
-        boolean running = seen instanceof PostgresState.Running || seen instanceof PostgresState.Unresponsive;
+        boolean running = seen.isUp();
         disk.watch(running);
         connections.watch(
                 running,

@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Measures the free space of the local volumes once per HA cycle, on a thread of its own that may hang with a disk, and estimates when each is full. */
-public final class SpaceProbe implements AutoCloseable {
+public final class SpaceProbe extends RepeatedProbe {
 
     /** Several checkpoints long, so that the rise and fall of WAL between them evens out. */
     private static final Duration TREND_WINDOW = Duration.ofMinutes(15);
@@ -25,10 +25,8 @@ public final class SpaceProbe implements AutoCloseable {
     private record Reading(Sample latest, Optional<Long> fullSince, Optional<Long> lastFullAt) {}
 
     private final DataDisk disk;
-    private final MachineClock clock;
     private final Runnable wakeLoop;
     private final Consumer<List<String>> missingVolumes;
-    private final RepeatedProbe probe;
     private final Deque<Sample> history = new ArrayDeque<>();
     private volatile Optional<Reading> reading = Optional.empty();
 
@@ -42,16 +40,10 @@ public final class SpaceProbe implements AutoCloseable {
             Supplier<Duration> loopWait,
             Runnable wakeLoop,
             Consumer<List<String>> missingVolumes) {
+        super(clock, "space probe", loopWait);
         this.missingVolumes = missingVolumes;
         this.disk = disk;
-        this.clock = clock;
         this.wakeLoop = wakeLoop;
-        this.probe = new RepeatedProbe(clock, "space probe", loopWait, this::measure);
-    }
-
-    /** Starts the probe's thread. */
-    public void start() {
-        probe.start();
     }
 
     /**
@@ -72,11 +64,7 @@ public final class SpaceProbe implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        probe.close();
-    }
-
-    void measure() {
+    void check() {
         missingVolumes.accept(disk.missingVolumes());
         List<VolumeSpace> volumes = disk.volumes();
         long now = clock.nanos();

@@ -15,14 +15,13 @@ import java.util.function.Supplier;
  * Finds out why a standby receives no WAL: it requests WAL from the upstream as the standby does, and keeps the upstream's error. It runs periodically on a
  * thread of its own, and only while the standby is not streaming.
  */
-public final class StreamProbe implements AutoCloseable {
+public final class StreamProbe extends RepeatedProbe {
 
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(20);
 
     private final BiFunction<Upstream, WalPosition, Optional<String>> refusal;
     private final Supplier<Optional<String>> delay;
     private final Supplier<Optional<String>> receiverFault;
-    private final RepeatedProbe probe;
     private volatile Optional<ServerFacts> nonStreamingStandby = Optional.empty();
     private volatile Optional<String> upstreamError = Optional.empty();
     private volatile Optional<String> applyDelay = Optional.empty();
@@ -38,34 +37,18 @@ public final class StreamProbe implements AutoCloseable {
             BiFunction<Upstream, WalPosition, Optional<String>> refusal,
             Supplier<Optional<String>> delay,
             Supplier<Optional<String>> receiverFault) {
-        this(clock, refusal, delay, receiverFault, PROBE_INTERVAL);
-    }
-
-    StreamProbe(
-            MachineClock clock,
-            BiFunction<Upstream, WalPosition, Optional<String>> refusal,
-            Supplier<Optional<String>> delay,
-            Supplier<Optional<String>> receiverFault,
-            Duration interval) {
+        super(clock, "stream probe", () -> PROBE_INTERVAL);
         this.refusal = refusal;
         this.delay = delay;
         this.receiverFault = receiverFault;
-        this.probe = new RepeatedProbe(clock, "stream probe", interval, this::check);
-    }
-
-    /** Starts the probe's thread. */
-    public void start() {
-        probe.start();
     }
 
     /** Sets the state of PostgreSQL that the HA cycle has observed. */
     void watch(PostgresState seen) {
-        nonStreamingStandby = seen instanceof Running(ServerFacts facts)
-                        && facts.replay()
-                                .filter(progress -> !progress.streaming())
-                                .isPresent()
-                ? Optional.of(facts)
-                : Optional.empty();
+        nonStreamingStandby =
+                seen instanceof Running(ServerFacts facts) && facts.replay().isPresent() && !facts.isStreaming()
+                        ? Optional.of(facts)
+                        : Optional.empty();
     }
 
     /** The upstream's latest error; empty while the standby streams, or if the upstream would send WAL. */
@@ -84,11 +67,7 @@ public final class StreamProbe implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        probe.close();
-    }
-
-    private void check() {
+    void check() {
         loadError = nonStreamingStandby.flatMap(facts -> receiverFault.get());
         applyDelay = nonStreamingStandby.flatMap(facts -> delay.get());
         upstreamError = nonStreamingStandby

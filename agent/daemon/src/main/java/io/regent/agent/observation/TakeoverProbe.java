@@ -4,17 +4,14 @@ import io.regent.agent.clock.MachineClock;
 import io.regent.agent.view.Readiness;
 import io.regent.agent.view.Settings;
 import io.regent.agent.waiting.TimeLimitedCall;
-import io.regent.dcs.Cluster;
 import io.regent.dcs.ConditionType;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
-import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
 import io.regent.postgres.ConnectionResult;
 import io.regent.postgres.Postgres;
 import io.regent.postgres.ServerFacts;
-import io.regent.postgres.Upstream;
 import io.regent.restapi.StatusSource;
 import io.regent.restapi.client.MemberApi;
 import java.time.Duration;
@@ -30,7 +27,7 @@ import java.util.stream.Stream;
  * Gathers what a leader cannot find out itself: whether other hosts reach its PostgreSQL and, during an outage, whether this member could take over or
  * follow another one. While the leader is healthy, a standby only connects to it, and only with Regent's defaults.
  */
-public final class TakeoverProbe implements AutoCloseable {
+public final class TakeoverProbe extends MemberProbe {
 
     private static final Duration MAX_INTERVAL = Duration.ofSeconds(10);
 
@@ -47,14 +44,11 @@ public final class TakeoverProbe implements AutoCloseable {
 
     private record Proof(Readiness readiness, Deadline validUntil) {}
 
-    private final MachineClock clock;
-    private final StatusSource status;
     private final Supplier<Settings> settings;
     private final Supplier<MemberApi> members;
     private final Postgres postgres;
     private final DataDisk disk;
     private final Runnable wakeLoop;
-    private final RepeatedProbe probe;
     private final RemoteSessionProbe sessions;
     private volatile Optional<MemberName> blockedPort = Optional.empty();
     private volatile Optional<Proof> proof = Optional.empty();
@@ -69,23 +63,17 @@ public final class TakeoverProbe implements AutoCloseable {
             Postgres postgres,
             DataDisk disk,
             Runnable wakeLoop) {
-        this.clock = clock;
-        this.status = status;
+        super(
+                clock,
+                "takeover probe",
+                () -> Collections.min(List.of(settings.get().ttl().dividedBy(2), MAX_INTERVAL)),
+                status);
         this.settings = settings;
         this.members = members;
         this.postgres = postgres;
         this.disk = disk;
         this.wakeLoop = wakeLoop;
-        this.probe = new RepeatedProbe(
-                clock,
-                "takeover probe",
-                () -> blockedPort.isPresent() ? INTERVAL_WHILE_BLOCKED : interval(),
-                this::check);
         this.sessions = new RemoteSessionProbe(clock, status, settings, postgres, wakeLoop);
-    }
-
-    void start() {
-        probe.start();
     }
 
     /** Starts a check at once if an outage has just been reported. Call after the HA cycle has published its status. */
@@ -93,7 +81,7 @@ public final class TakeoverProbe implements AutoCloseable {
         sessions.startIfNeeded();
         boolean asked = leader().filter(this::hasOutage).isPresent();
         if (asked != wasAsked) {
-            probe.probeNow();
+            probeNow();
         }
         wasAsked = asked;
     }
@@ -113,15 +101,17 @@ public final class TakeoverProbe implements AutoCloseable {
 
     @Override
     public void close() {
-        probe.close();
+        super.close();
         sessions.close();
     }
 
-    private Duration interval() {
-        return Collections.min(List.of(settings.get().ttl().dividedBy(2), MAX_INTERVAL));
+    @Override
+    Duration interval() {
+        return blockedPort.isPresent() ? INTERVAL_WHILE_BLOCKED : super.interval();
     }
 
-    private void check() {
+    @Override
+    void check() {
         Optional<MemberName> portBefore = blockedPort;
         Optional<Readiness> readinessBefore = readiness();
         Optional<Member> leader = leader();
@@ -133,7 +123,7 @@ public final class TakeoverProbe implements AutoCloseable {
         proof = leader.filter(primary -> (hasOutage(primary) || blockedPort.isPresent()) && works())
                 .map(primary -> new Proof(
                         new Readiness(primary.name(), canFollow(primary)),
-                        Deadline.after(clock.nanos(), interval().plus(CHECK_TIME))));
+                        Deadline.after(clock.nanos(), super.interval().plus(CHECK_TIME))));
         if (!blockedPort.equals(portBefore) || !readiness().equals(readinessBefore)) {
             wakeLoop.run();
         }
@@ -141,16 +131,7 @@ public final class TakeoverProbe implements AutoCloseable {
 
     /** In failsafe mode the leader's member key may have expired, and then nothing says which agent it runs. */
     private Optional<Member> leader() {
-        return status.snapshot()
-                .dcs()
-                .lastRead()
-                .filter(_ -> status.snapshot().settings().wantsPrimary())
-                .flatMap(Cluster::leaderMember)
-                .filter(leader -> leader.publishesConditions() || isInFailsafeMode());
-    }
-
-    private boolean isInFailsafeMode() {
-        return status.snapshot().safeguards().failsafeActiveAt(clock.nanos());
+        return leaderOfWrites().filter(leader -> leader.publishesConditions() || isInFailsafeMode());
     }
 
     /** The leader checks itself only as a future standby of the members that cannot connect to it. */
@@ -176,8 +157,7 @@ public final class TakeoverProbe implements AutoCloseable {
         boolean disconnected = local.flatMap(ServerFacts::replay)
                 .filter(replay -> !replay.streaming())
                 .isPresent();
-        boolean isPrimary =
-                isInFailsafeMode() || (leader.isRunning() && leader.role().equals(Optional.of(MemberRole.PRIMARY)));
+        boolean isPrimary = isInFailsafeMode() || leader.isRunningPrimary();
         return !isMe(leader)
                 && isPrimary
                 && (always || disconnected || leader.commitsWait() || blockedPort.isPresent());
@@ -207,7 +187,7 @@ public final class TakeoverProbe implements AutoCloseable {
 
     /** The leader race also needs the answer of a standby's agent. A standby that refuses the same sessions as the leader would be no better. */
     private boolean servesThisHost(Member standby, Member leader) {
-        return (isMe(leader) || PrimaryProbe.fetchHealth(members.get(), standby).isPresent())
+        return (isMe(leader) || fetchHealth(members.get(), standby).isPresent())
                 && address(standby)
                         .filter(postgres::canStreamFrom)
                         .filter(server -> !refusesSessions(leader)
@@ -216,17 +196,6 @@ public final class TakeoverProbe implements AutoCloseable {
     }
 
     private Stream<Member> others(Member leader) {
-        return status.snapshot().dcs().lastRead().stream()
-                .flatMap(cluster -> cluster.members().stream())
-                .filter(member -> !member.name().equals(leader.name()) && !isMe(member));
-    }
-
-    private boolean isMe(Member member) {
-        return member.name().equals(status.snapshot().node().name());
-    }
-
-    static Optional<Upstream> address(Member member) {
-        return member.address()
-                .map(address -> new Upstream(member.name().value(), address.host(), address.port(), Optional.empty()));
+        return otherMembers().filter(member -> !member.name().equals(leader.name()));
     }
 }

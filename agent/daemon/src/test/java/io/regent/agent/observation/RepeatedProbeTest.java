@@ -13,10 +13,14 @@ class RepeatedProbeTest {
     @Test
     void a_probe_that_throws_is_repeated() throws InterruptedException {
         var runs = new CountDownLatch(3);
-        try (var probe = new RepeatedProbe(new BootTimeClock(), "probe", Duration.ofMillis(1), () -> {
-            runs.countDown();
-            throw new IllegalStateException("unexpected answer");
-        })) {
+        try (var probe = new RepeatedProbe(new BootTimeClock(), "probe", () -> Duration.ofMillis(1)) {
+
+            @Override
+            void check() {
+                runs.countDown();
+                throw new IllegalStateException("unexpected answer");
+            }
+        }) {
             probe.start();
 
             assertThat(runs.await(1, TimeUnit.MINUTES)).isTrue();

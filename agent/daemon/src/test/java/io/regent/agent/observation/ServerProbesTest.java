@@ -138,29 +138,29 @@ class ServerProbesTest {
     @Spec("LES-074")
     void a_standby_that_does_not_stream_learns_why_and_one_that_does_asks_nobody() {
         var delay = new AtomicReference<Optional<String>>(Optional.empty());
-        try (var probe = new StreamProbe(
+        var probe = new StreamProbe(
                 clock,
                 (from, position) -> Optional.of("%s has nothing from %s on".formatted(from.name(), position.lsn())),
                 delay::get,
-                () -> Optional.of("could not load library"),
-                Duration.ofMillis(1))) {
-            probe.watch(Samples.standbyWithoutStream());
-            probe.start();
+                () -> Optional.of("could not load library"));
+        probe.watch(Samples.standbyWithoutStream());
 
-            Await.until(() -> probe.refusal().equals(Optional.of("node-2 has nothing from 0/5000000 on")));
+        probe.check();
+        assertThat(probe.refusal()).contains("node-2 has nothing from 0/5000000 on");
 
-            delay.set(Optional.of("1h"));
-            Await.until(() -> probe.delay().equals(Optional.of("1h")));
-            Await.until(() -> probe.refusal().isEmpty());
+        delay.set(Optional.of("1h"));
+        probe.check();
+        assertThat(probe.delay()).contains("1h");
+        assertThat(probe.refusal()).isEmpty();
 
-            delay.set(Optional.empty());
-            Await.until(() -> probe.refusal().isPresent());
-            assertThat(probe.receiverFault()).contains("could not load library");
-            probe.watch(Samples.primary(1));
-            assertThat(probe.receiverFault()).isEmpty();
-            assertThat(probe.refusal()).isEmpty();
-            assertThat(probe.delay()).isEmpty();
-        }
+        delay.set(Optional.empty());
+        probe.check();
+        assertThat(probe.refusal()).isPresent();
+        assertThat(probe.receiverFault()).contains("could not load library");
+        probe.watch(Samples.primary(1));
+        assertThat(probe.receiverFault()).isEmpty();
+        assertThat(probe.refusal()).isEmpty();
+        assertThat(probe.delay()).isEmpty();
     }
 
     private Path hanging(CountDownLatch gate) {

@@ -93,7 +93,7 @@ class SpaceProbeTest {
     private DiskSpace measure(int secondsLater, long freeMegabytes) {
         clock.advance(Duration.ofSeconds(secondsLater));
         disk.free = freeMegabytes << 20;
-        probe.measure();
+        probe.check();
         return probe.space().orElseThrow();
     }
 }

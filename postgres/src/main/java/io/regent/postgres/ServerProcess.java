@@ -3,6 +3,7 @@ package io.regent.postgres;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 
 /**
@@ -76,6 +77,11 @@ public interface ServerProcess {
 
     /** The postmaster that was last seen in {@code postmaster.pid}; empty if none was seen, or it has exited. */
     Optional<Identity> postmaster();
+
+    /** The file descriptor by which that postmaster keeps the pipe open that tells its children of its death; empty if it is not known. */
+    default OptionalInt deathPipe(Identity postmaster) {
+        return OptionalInt.empty();
+    }
 
     /**
      * The process that this agent or an earlier one has launched to become the postmaster, until it is seen in {@code postmaster.pid}. It may hang before it

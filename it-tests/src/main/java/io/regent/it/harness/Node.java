@@ -196,7 +196,7 @@ public final class Node implements AutoCloseable {
         startedAgent().close();
     }
 
-    /** Sends SIGKILL to the postmaster; its backends notice that and exit. */
+    /** Sends SIGKILL to the postmaster alone. */
     public void killPostgres() {
         postmaster().ifPresent(pid -> {
             pid.send(Pid.Signal.KILL);
@@ -209,7 +209,11 @@ public final class Node implements AutoCloseable {
         var postmaster = postmaster();
         killAgent();
         postmaster.ifPresent(pid -> {
+            List<ProcessHandle> children = ProcessHandle.of(pid.number()).stream()
+                    .flatMap(ProcessHandle::children)
+                    .toList();
             pid.send(Pid.Signal.KILL);
+            children.forEach(ProcessHandle::destroyForcibly);
             pid.awaitEnd(STOP_TIMEOUT);
         });
     }

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A subscriber's primary is lost at an unlucky moment, with row 1, which its standby lacks. The new primary must not apply row 2 without it. */
@@ -126,6 +127,37 @@ class SubscriberGapsIT {
         publish(3);
         await(standby, "t WHERE n = 3");
         await(standby, "pg_settings WHERE name = 'dynamic_library_path' AND setting = boot_val");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"11, true", "19, false"})
+    void a_worker_that_outlives_its_postmaster_confirms_no_row_that_a_standby_lacks(int version, boolean agentDies)
+            throws Exception {
+        subscribe(version, "on");
+        cluster.configure(
+                "{\"synchronous_mode_strict\": true, \"regent\": {\"commit_wait_timeout\": null}}");
+        standby.killAgentAndPostgres();
+        WaitFor.until(
+                "the standby to get nothing more",
+                WAIT_LIMIT,
+                () -> ProcessCluster.streamingTo(primary).isEmpty());
+        publish(1);
+        await(primary, WORKER + " AND wait_event = 'SyncRep'");
+        Pid worker = pid(primary, WORKER);
+
+        if (agentDies) {
+            primary.killAgent();
+        }
+        primary.killPostgres();
+        worker.awaitEnd(WAIT_LIMIT);
+        primary.killAgentAndPostgres();
+        standby.startAgent();
+        cluster.awaitLeader(standby);
+        primary.startAgent();
+        publish(2);
+
+        await(standby, "t WHERE n = 2");
+        assertThat(Sql.query(standby, ROWS)).containsExactly("1", "2");
     }
 
     private void subscribe(int version, String synchronousCommit) throws SQLException {

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArraySet;
@@ -150,6 +151,11 @@ public final class LinuxServerProcess implements ServerProcess {
     public Optional<Identity> postmaster() {
         return adoptedPostmaster.filter(identity ->
                 ProcessTable.find(identity.pid()).filter(this::isAdopted).isPresent());
+    }
+
+    @Override
+    public OptionalInt deathPipe(Identity postmaster) {
+        return DeathPipe.writeEnd(postmaster.pid());
     }
 
     @Override

@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -38,6 +39,7 @@ public final class Supervisor implements Supervision {
     private final Supplier<Optional<VipSettings.AddressSet>> address;
     private final long uptimeOffset;
     private Optional<Deadline> armedUntil = Optional.empty();
+    private Optional<ServerProcess.Identity> heldPostmaster = Optional.empty();
     private String lastLine = "";
     private Duration graceSent = Duration.ZERO;
     private boolean mayHaveInheritedDeadline = true;
@@ -108,6 +110,23 @@ public final class Supervisor implements Supervision {
         sendGrace();
         ServerProcess watched = server.get();
         send(armCommand(until, watched.starting().or(watched::postmaster).orElse(ANY_SERVER)));
+        watched.postmaster().ifPresent(postmaster -> holdDeathPipe(watched, postmaster));
+    }
+
+    /**
+     * Has the supervisor hide the death of this postmaster from its children, until the agent or the supervisor kills them. A child that learns of it stops
+     * waiting for a standby: an apply worker then confirms rows to its publisher that a failover may lose.
+     */
+    private void holdDeathPipe(ServerProcess watched, ServerProcess.Identity postmaster) {
+        if (pipe == null || heldPostmaster.equals(Optional.of(postmaster))) {
+            return;
+        }
+        OptionalInt descriptor = watched.deathPipe(postmaster);
+        if (descriptor.isPresent()
+                && pipe.send("hold %d %d %d".formatted(postmaster.pid(), postmaster.startTicks(), descriptor.getAsInt()))
+                        == SupervisorProcess.SendResult.SENT) {
+            heldPostmaster = Optional.of(postmaster);
+        }
     }
 
     @Override
@@ -120,6 +139,7 @@ public final class Supervisor implements Supervision {
     public synchronized void disarm() {
         boolean needed = armedUntil.isPresent() || mayHaveInheritedDeadline;
         armedUntil = Optional.empty();
+        heldPostmaster = Optional.empty();
         mayHaveInheritedDeadline = false;
         if (needed) {
             send("disarm");
@@ -232,6 +252,7 @@ public final class Supervisor implements Supervision {
                 "The supervisor (pid {}) is running; it stops a primary whose leader lease is not renewed in time",
                 pid.stream().mapToObj(Long::toString).findFirst().orElse("unknown"));
         found.send("agent %d %d".formatted(self.pid(), self.startTicks()));
+        heldPostmaster = Optional.empty();
         graceSent = Duration.ZERO;
         sendGrace();
         if (!lastLine.isEmpty()) {

@@ -10,7 +10,8 @@
 #                              network interface and the leader's virtual IPs, which are removed at the same deadline
 #   address DEADLINE IF IP     remove this virtual IP at the deadline, even if there is no server to stop; deadline 0 cancels
 #   grace HUNDREDTHS           the time between SIGQUIT and SIGKILL
-#   disarm                     cancel the deadline set by arm
+#   hold PID START FD          keep this pipe of the postmaster open, so that its children do not learn of its death
+#   disarm                     cancel the deadline set by arm, and close that pipe
 #   exit                       exit without stopping PostgreSQL
 #
 # START is the 22nd field of /proc/PID/stat; with the pid it is unique. Nothing here starts a process or reads a disk before the
@@ -200,7 +201,8 @@ run_command() {
         arm) deadline=$2 postmaster=$3 started=$4 addresses=("${@:5}") ;;
         address) if (($2 > 0)); then address_ends[$4]="$2 $3"; else unset 'address_ends[$4]'; fi ;;
         grace) grace=$2 ;;
-        disarm) deadline=0 ;;
+        hold) is_alive "$2" "$3" && exec 4>>"/proc/$2/fd/$4" ;;
+        disarm) deadline=0 && exec 4>&- ;;
         exit) exit 0 ;;
     esac
 }

@@ -69,6 +69,17 @@ class MemberRemovalTest {
     }
 
     @Test
+    void commits_that_only_the_member_has_are_named_before_the_question() {
+        cli.patch("members/pg-3", """
+                "state":"stopped","diverged_commits":{"transactions":"3 commits","kept":true,"read_command":"sh read.sh"}""");
+
+        for (String action : List.of("remove", "replace")) {
+            assertThat(unchangedBy(action, "pg-3").errors())
+                    .contains("pg-3 has 3 commits that the primary lacks", "sh read.sh");
+        }
+    }
+
+    @Test
     void a_stuck_standby_does_not_count_as_eligible() {
         assertThat(unchangedBy("remove", "pg-2").errors()).doesNotContain("No standby will be eligible");
 

@@ -1,6 +1,6 @@
 package io.regent.ctl.command;
 
-import io.regent.cluster.BlockedWritesWarning;
+import io.regent.cluster.FailoverWarnings;
 import io.regent.cluster.RunningBackupWarning;
 import io.regent.cluster.SlotRisks;
 import io.regent.ctl.session.CommandContext;
@@ -48,7 +48,7 @@ public final class FailoverCommand implements Command {
                     .failoverWarnings(cluster.member(candidate).stream().toList())
                     .forEach(leaderChange.terminal()::warn);
             RunningBackupWarning.of(cluster).ifPresent(leaderChange.terminal()::warn);
-            BlockedWritesWarning.of(cluster, candidate).ifPresent(leaderChange.terminal()::warn);
+            FailoverWarnings.of(cluster, candidate).forEach(leaderChange.terminal()::warn);
             commandContext.warnOfUnloggedTables(cluster, forced);
             if (!forced
                     && leaderChange.isAsynchronous(candidate)

@@ -92,6 +92,7 @@ final class MemberRemoval {
     }
 
     private void confirm(String action, RemovalEffects effects, boolean forced) {
+        effects.onlyCopyWarning().ifPresent(terminal::warn);
         if (effects.cluster().isLedBy(member)) {
             RunningBackupWarning.of(effects.cluster()).ifPresent(terminal::warn);
             context.warnOfUnloggedTables(effects.cluster(), forced);

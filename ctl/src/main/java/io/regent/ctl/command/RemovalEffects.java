@@ -8,6 +8,7 @@ import io.regent.dcs.DataMembers;
 import io.regent.dcs.DcsHost;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.HostPort;
+import io.regent.dcs.DivergedCommits;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.RemovedMembers;
@@ -64,6 +65,20 @@ record RemovalEffects(
     boolean needsDrain() {
         return cluster.isLedBy(member)
                 || cluster.member(member).filter(Member::isRunning).isPresent();
+    }
+
+    /** Present if the member has commits that are nowhere else, so that its disk must not be discarded unread. */
+    Optional<String> onlyCopyWarning() {
+        return cluster.member(member)
+                .flatMap(known -> known.data().divergedCommits())
+                .filter(DivergedCommits::kept)
+                .map(commits -> "%s has %s that the primary lacks. Its data directory stays, and is their only copy%s"
+                        .formatted(
+                                member,
+                                commits.transactions(),
+                                commits.readCommand()
+                                        .map(command -> ". To read them, run there: " + command)
+                                        .orElse("")));
     }
 
     List<String> warnings(Optional<MemberName> candidate) {

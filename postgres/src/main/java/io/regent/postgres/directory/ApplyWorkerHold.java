@@ -24,6 +24,14 @@ public record ApplyWorkerHold(DataDirectory data) {
     /** The server works in its data directory. That directory's own name may have a colon, which the parameter cannot express. */
     private static final String FIRST_IN_PATH = "/proc/self/cwd/" + DIRECTORY + ":";
 
+    /** The size of {@code replorigin_checkpoint} without any origin: a magic number and a checksum. */
+    private static final int NO_ORIGINS = 8;
+
+    /** Whether an apply worker had made progress by the last checkpoint. */
+    public boolean isNeeded() {
+        return data.file("pg_logical/replorigin_checkpoint").toFile().length() > NO_ORIGINS;
+    }
+
     /** Whether the hold is stored. */
     public boolean exists() {
         return Files.exists(library());

@@ -155,9 +155,9 @@ final class RoleConfiguration {
         };
     }
 
-    /** Adds an {@link ApplyWorkerHold} to a lockout that has none, and returns whether it did. A failure must not keep the server down. */
+    /** Adds an {@link ApplyWorkerHold} to a lockout that has none, and returns whether it did. A failure keeps only a subscriber down. */
     synchronized boolean holdApplyWorkers(PostgresSettings settings)
-            throws InterruptedException, PreparedSettings.Unusable {
+            throws IOException, InterruptedException, PreparedSettings.Unusable {
         var data = new DataDirectory(settings.dataDir());
         var hold = new ApplyWorkerHold(data);
         if (new LockoutFiles(data).state() != Lockout.IN_FORCE || hold.exists()) {
@@ -169,9 +169,13 @@ final class RoleConfiguration {
                     .orElseThrow(() -> new IOException("postgres -C %s failed".formatted(ApplyWorkerHold.PARAMETER))));
             prepared(settings).files().writeApplyWorkerHold();
         } catch (IOException e) {
-            LOG.error(
-                    "Cannot hold back apply workers: {}. A subscription can confirm rows that no standby has",
-                    e.getMessage());
+            if (hold.isNeeded()) {
+                throw new IOException(
+                        "cannot hold back apply workers, which would confirm rows that no standby has: "
+                                + e.getMessage(),
+                        e);
+            }
+            LOG.warn("Cannot hold back apply workers: {}. The last checkpoint shows no subscription", e.getMessage());
         }
         return hold.exists();
     }

@@ -14,7 +14,7 @@ public sealed interface RaftReply {
     @SuppressWarnings("ArrayRecordComponent") // replies are never compared
     record Done(byte[] body) implements RaftReply {}
 
-    /** The member is not the Raft leader. It names the leader if it knows one. */
+    /** The member is not the Raft leader. It names the leader if it knows one. As a reply to the Raft leader, it asks for the leadership. */
     record NotLeader(Optional<HostPort> leader) implements RaftReply {}
 
     /** The request failed or timed out. A write may still be applied. */

@@ -49,7 +49,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One run of this member's Raft server. It passes the requests of peers and clients to Apache Ratis, and guards against storage faults that Ratis ignores. */
-final class RatisServer implements AutoCloseable {
+final class RatisServer implements RatisTransport.Hooks, AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(RatisServer.class);
 
@@ -72,6 +72,7 @@ final class RatisServer implements AutoCloseable {
     private final KeyStateMachine stateMachine = new KeyStateMachine(storageFailure, this::checkConfiguration);
     private final LeaseExpirer leaseExpirer = new LeaseExpirer(this);
     private final CommitWatchdog commitWatchdog;
+    private final UnreachableLeader unreachableLeader;
     private final HostPort self;
     private final RaftGroupId group;
     private final RaftServer server;
@@ -104,11 +105,13 @@ final class RatisServer implements AutoCloseable {
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(stateMachine)
                 .setProperties(ratisSettings.properties())
-                .setParameters(RatisTransport.over(memberConnections, this::beforeVoteRequest))
+                .setParameters(RatisTransport.over(memberConnections, this))
                 .build();
         this.ratisRequests = new RatisRequests(server, group);
         this.membership = new Membership(this, ratisRequests, clusterIdentity, memberConnections);
         this.commitWatchdog = new CommitWatchdog(this, ratisSettings.elections());
+        this.unreachableLeader =
+                UnreachableLeader.over(memberConnections, self, this::voters, ratisSettings.elections());
         this.recorder = new AcknowledgementRecorder(server, group, ratisSettings.log(), storageFailure);
         try {
             server.start();
@@ -175,7 +178,8 @@ final class RatisServer implements AutoCloseable {
         }
     }
 
-    private void beforeVoteRequest(RequestVoteRequestProto request) throws IOException {
+    @Override
+    public void beforeVoteRequest(RequestVoteRequestProto request) throws IOException {
         if (!request.getPreVote()) {
             recorder.recordVote();
         }
@@ -187,6 +191,9 @@ final class RatisServer implements AutoCloseable {
     }
 
     private RaftReply append(AppendEntriesRequestProto request) throws IOException {
+        if (leader().filter(unreachableLeader::take).isPresent()) {
+            return new RaftReply.NotLeader(Optional.empty());
+        }
         backlog.recordRequest(request.getLeaderCommit(), lastFlushedIndex(), System.nanoTime());
         try {
             return handlePeerRequest(request.getEntriesCount() == 0, () -> {
@@ -530,14 +537,26 @@ final class RatisServer implements AutoCloseable {
         transferLeadership();
     }
 
+    @Override
+    public void onLeadershipRequest(HostPort follower) {
+        LOG.warn(
+                "raft: the Raft leader {} transfers its leadership to {}, whose connections to it fail or are slow. This is not a PostgreSQL failover. Check the network and the firewalls",
+                self.text(),
+                follower.text());
+        Thread.startVirtualThread(() -> transferLeadership(List.of(follower)));
+    }
+
     /** Transfers the Raft leadership, which avoids an election timeout. Each attempt blocks all writes, so the most advanced follower is tried first. */
     private void transferLeadership() {
+        Map<HostPort, Long> commitIndexes = replication().followers();
+        transferLeadership(voters().stream()
+                .sorted(Comparator.comparingLong(voter -> -commitIndexes.getOrDefault(voter, -1L)))
+                .toList());
+    }
+
+    private void transferLeadership(List<HostPort> successors) {
         var client = UUID.randomUUID();
         long call = 0;
-        Map<HostPort, Long> commitIndexes = replication().followers();
-        List<HostPort> successors = voters().stream()
-                .sorted(Comparator.comparingLong(voter -> -commitIndexes.getOrDefault(voter, -1L)))
-                .toList();
         for (HostPort successor : successors) {
             try {
                 var raftRequest = new RaftRequest(RequestKind.ELECTION, TRANSFER_TIMEOUT, client, call++, new byte[0]);
@@ -570,6 +589,7 @@ final class RatisServer implements AutoCloseable {
     }
 
     private RaftReply notLeader() {
+        leader().ifPresent(unreachableLeader::suspect);
         return new RaftReply.NotLeader(leader());
     }
 

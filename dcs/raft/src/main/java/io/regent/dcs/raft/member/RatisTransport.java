@@ -36,19 +36,22 @@ import org.apache.ratis.thirdparty.com.google.protobuf.MessageLite;
 public final class RatisTransport implements RpcType {
 
     private static final String LINKS = "regent.links";
-    private static final String CANDIDATE = "regent.candidate";
+    private static final String HOOKS = "regent.hooks";
 
-    /** A hook that runs before this member requests a vote. */
-    @FunctionalInterface
-    interface VoteRequestHook {
-        void beforeRequest(RequestVoteRequestProto request) throws IOException;
+    /** What the sending member does besides Ratis. */
+    interface Hooks {
+
+        void beforeVoteRequest(RequestVoteRequestProto request) throws IOException;
+
+        /** The follower has answered with a request for the leadership; see {@link UnreachableLeader}. Must not block. */
+        void onLeadershipRequest(HostPort follower);
     }
 
     /** The parameters that make Ratis use these connections. */
-    static Parameters over(MemberConnections memberConnections, VoteRequestHook candidate) {
+    static Parameters over(MemberConnections memberConnections, Hooks hooks) {
         var parameters = new Parameters();
         parameters.put(LINKS, memberConnections, MemberConnections.class);
-        parameters.put(CANDIDATE, candidate, VoteRequestHook.class);
+        parameters.put(HOOKS, hooks, Hooks.class);
         return parameters;
     }
 
@@ -63,14 +66,14 @@ public final class RatisTransport implements RpcType {
         return new Factory(
                 this,
                 parameters.getNonNull(LINKS, MemberConnections.class),
-                parameters.getNonNull(CANDIDATE, VoteRequestHook.class));
+                parameters.getNonNull(HOOKS, Hooks.class));
     }
 
-    private record Factory(RpcType type, MemberConnections links, VoteRequestHook candidate) implements ServerFactory {
+    private record Factory(RpcType type, MemberConnections links, Hooks hooks) implements ServerFactory {
 
         @Override
         public RaftServerRpc newRaftServerRpc(RaftServer server) {
-            return new RpcClient(type, links, candidate, server);
+            return new RpcClient(type, links, hooks, server);
         }
 
         @Override
@@ -80,7 +83,7 @@ public final class RatisTransport implements RpcType {
     }
 
     /** The client side of the RPCs between Raft servers. */
-    private record RpcClient(RpcType type, MemberConnections links, VoteRequestHook candidate, RaftServer server)
+    private record RpcClient(RpcType type, MemberConnections links, Hooks hooks, RaftServer server)
             implements RaftServerRpc {
 
         /** Far more than a healthy member needs. Ratis sends the entries again after a timeout. */
@@ -88,7 +91,7 @@ public final class RatisTransport implements RpcType {
 
         @Override
         public RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-            candidate.beforeRequest(request);
+            hooks.beforeVoteRequest(request);
             return RequestVoteReplyProto.parseFrom(ask(RequestKind.VOTE, request.getServerRequest(), request));
         }
 
@@ -115,7 +118,10 @@ public final class RatisTransport implements RpcType {
             return switch (ask(member, RaftRequest.of(requestKind, TIMEOUT, message.toByteArray()))) {
                 case RaftReply.Done(byte[] body) -> body;
                 case RaftReply.Failed(String cause) -> throw new IOException(member.text() + ": " + cause);
-                case RaftReply.NotLeader _ -> throw new IOException(member.text() + " sent an unexpected reply");
+                case RaftReply.NotLeader _ -> {
+                    hooks.onLeadershipRequest(member);
+                    throw new IOException(member.text() + " cannot reach the Raft leader");
+                }
             };
         }
 

@@ -84,6 +84,20 @@ class CutLinksIT {
         }
     }
 
+    /** Its own connections to the followers still work. */
+    @Test
+    void a_leader_whose_port_is_closed_gives_way() throws Exception {
+        try (var store = new PartitionableDcs(folder, 3, new Random(Seeds.current()))) {
+            store.awaitFirstEntries(TO_COMMIT);
+            HostPort closed = store.leader();
+
+            store.closePort(closed);
+
+            store.awaitReadFromAnotherVoter(closed, Duration.ofMinutes(1));
+            store.awaitCommits(10, TO_COMMIT);
+        }
+    }
+
     @Test
     void a_follower_in_which_a_request_hangs_asks_for_a_restart() throws Exception {
         try (var store = new PartitionableDcs(folder, 3, new Random(Seeds.current()))) {

@@ -171,6 +171,19 @@ final class PartitionableDcs implements AutoCloseable {
         writeUntil(() -> !members.get(addresses.indexOf(voter)).leads(), atMost);
     }
 
+    void closePort(HostPort voter) {
+        members.get(addresses.indexOf(voter)).listener().close();
+    }
+
+    /** Tries the other voters, as a client does that cannot reach this one. */
+    void awaitReadFromAnotherVoter(HostPort voter, Duration atMost) {
+        writeUntil(
+                () -> addresses.stream()
+                        .anyMatch(other ->
+                                !other.equals(voter) && ask(other, RequestKind.READ, NO_KEYS) instanceof RaftReply.Done),
+                atMost);
+    }
+
     /** Lets a request to a follower hang, and writes until that follower asks for a restart of its Raft server. */
     void awaitRestartOfHungFollower(Duration atMost) {
         RatisServer follower = members.stream()

@@ -17,8 +17,8 @@ class FailoverWithoutStandbyTest {
         "regent, running, 100, ''",
         "patroni, stopped, 100, ''"
     })
-    void the_question_follows_the_warnings_of_lost_commits_and_of_blocked_writes(String defaults, String state, long lsn, String cause)
-            throws IOException {
+    void the_question_follows_the_warnings_of_lost_commits_and_of_blocked_writes(
+            String defaults, String state, long lsn, String cause) throws IOException {
         try (var members = new StubMembers()) {
             Cli cli = members.cluster();
             cli.patch("config", """
@@ -35,7 +35,8 @@ class FailoverWithoutStandbyTest {
             assertThat(declined.errors().contains("Writes will stop")).isEqualTo(!cause.isEmpty());
             assertThat(declined.errors().contains("Commits that pg-2 has not received will be lost"))
                     .isEqualTo(defaults.equals("regent"));
-            assertThat(declined.errors().contains("There is more WAL on pg-1, pg-3")).isEqualTo(lsn > 100);
+            assertThat(declined.errors().contains("There is more WAL on pg-1, pg-3"))
+                    .isEqualTo(lsn > 100);
         }
     }
 }

@@ -134,8 +134,7 @@ class SubscriberGapsIT {
     void a_worker_that_outlives_its_postmaster_confirms_no_row_that_a_standby_lacks(int version, boolean agentDies)
             throws Exception {
         subscribe(version, "on");
-        cluster.configure(
-                "{\"synchronous_mode_strict\": true, \"regent\": {\"commit_wait_timeout\": null}}");
+        cluster.configure("{\"synchronous_mode_strict\": true, \"regent\": {\"commit_wait_timeout\": null}}");
         standby.killAgentAndPostgres();
         WaitFor.until(
                 "the standby to get nothing more",

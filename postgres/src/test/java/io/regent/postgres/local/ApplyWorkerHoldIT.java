@@ -62,8 +62,8 @@ final class ApplyWorkerHoldIT extends ServerSteps {
 
         try (var session = Sessions.local(settings, Optional.of(LIMIT));
                 var statement = session.createStatement()) {
-            statement.execute("SELECT pg_replication_origin_create('pg_1')");
-            statement.execute("SELECT pg_replication_origin_advance('pg_1', '0/1')");
+            statement.execute("SELECT pg_replication_origin_create('subscription')");
+            statement.execute("SELECT pg_replication_origin_advance('subscription', '0/1')");
         }
 
         assertThat(restartWithLockout())

@@ -38,7 +38,12 @@ final class DeathPipeIT extends ServerSteps {
     void the_death_pipe_is_the_one_that_the_checkpointer_only_reads() throws Exception {
         PostgresSettings settings = LocalServerSettings.of(folder, "a", programs)
                 .withParameters(Map.of(
-                        "logging_collector", "on", "shared_buffers", "16MB", "unix_socket_directories", folder.toString()));
+                        "logging_collector",
+                        "on",
+                        "shared_buffers",
+                        "16MB",
+                        "unix_socket_directories",
+                        folder.toString()));
         Postgres server = LocalPostgres.of(settings);
         try {
             var initdb = new BootstrapPlan.Initdb(List.of(new ProgramOption("auth-local", Optional.of("trust"))));

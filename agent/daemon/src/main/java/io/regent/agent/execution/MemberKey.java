@@ -202,9 +202,15 @@ public final class MemberKey {
 
     /**
      * The progress of the running rewind, clone, start or recovery. A rewind is reported from the cycle that starts it,
-     * before it has any progress, because the leader postpones a planned stop while a member rewinds from it.
+     * before it has any progress, because the leader postpones a planned stop while a member rewinds from it. So is crash recovery in single-user mode,
+     * because a new leader's commits do not wait for such a member.
      */
     Optional<WorkProgress> progress(View view) {
+        if (view.isRunning(Task.RECOVER)) {
+            return progressOfServer(view)
+                    .or(() -> Optional.of(new WorkProgress(
+                            WorkProgress.Work.RECOVERY, Optional.empty(), "crash recovery", Optional.empty())));
+        }
         if (!(view.work() instanceof BackgroundWork.Running running && running.task() == Task.REWIND)) {
             return progressOfServer(view);
         }

@@ -123,7 +123,8 @@ public final class Supervisor implements Supervision {
         }
         OptionalInt descriptor = watched.deathPipe(postmaster);
         if (descriptor.isPresent()
-                && pipe.send("hold %d %d %d".formatted(postmaster.pid(), postmaster.startTicks(), descriptor.getAsInt()))
+                && pipe.send("hold %d %d %d"
+                                .formatted(postmaster.pid(), postmaster.startTicks(), descriptor.getAsInt()))
                         == SupervisorProcess.SendResult.SENT) {
             heldPostmaster = Optional.of(postmaster);
         }

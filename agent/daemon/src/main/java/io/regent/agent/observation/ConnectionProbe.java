@@ -74,7 +74,7 @@ public final class ConnectionProbe extends RepeatedProbe {
     /**
      * @param ttl the current ttl of the lease
      * @param whenHanging called with true when the server begins to hang, and with false when it recovers
-     * @param wakeLoop called when the postmaster is found to hang, and while a primary's sessions begin to fail
+     * @param wakeLoop called when the postmaster is found to hang, and while sessions begin to fail
      */
     public ConnectionProbe(
             MachineClock clock,
@@ -186,16 +186,18 @@ public final class ConnectionProbe extends RepeatedProbe {
         if (failedSessions.isEmpty()) {
             sessionsFailSince = began;
         }
-        failedSessions = Optional.of(
-                        new FailedSessions(forkFailed, reason, Duration.ofNanos(clock.nanos() - sessionsFailSince)))
+        failedSessions = Optional.of(new FailedSessions(
+                        forkFailed,
+                        lastCheckTook.compareTo(MAX_REFUSAL_TIME) < 0,
+                        reason,
+                        Duration.ofNanos(clock.nanos() - sessionsFailSince)))
                 .filter(_ -> serverRuns);
         if (failedSessions().isPresent() && !wasReported && failures == 0) {
             LOG.warn("PostgreSQL accepts no new connections: {}. Check the server log", reason);
         }
-        if (primary
-                && failedSessions()
-                        .filter(series -> series.lasting().compareTo(STANDBY_INTERVAL) < 0)
-                        .isPresent()) {
+        if (failedSessions()
+                .filter(series -> series.lasting().compareTo(STANDBY_INTERVAL) < 0)
+                .isPresent()) {
             wakeLoop.run();
         }
     }

@@ -170,6 +170,7 @@ public enum Rule {
     RESTART_STUCK(
             "D-105",
             "restarting PostgreSQL, which has made no progress for a minute although {leader} has the WAL that it needs"),
+    RESTART_REJECTING("D-105", "restarting PostgreSQL, which rejects all new sessions"),
     CANCEL_FETCH(
             "D-105",
             "no longer fetching WAL from the backup repository, because the leader or the cluster's mode has changed"),

@@ -5,11 +5,13 @@ import io.regent.agent.decision.Situations.Word;
 import io.regent.agent.view.Crashes;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.DiskSpace;
+import io.regent.agent.view.FailedSessions;
 import io.regent.agent.view.Outage;
 import io.regent.agent.view.PeerAnswer;
 import io.regent.agent.view.ServerHealth;
 import io.regent.agent.view.Task;
 import io.regent.agent.view.WriteCheck;
+import io.regent.dcs.Defaults;
 import io.regent.dcs.Tags;
 import io.regent.postgres.PendingRestart;
 import io.regent.postgres.PostgresState;
@@ -66,6 +68,32 @@ final class RowsOfIllness {
                 unstableLinks());
         table.add(
                 "A standby does not stream: what else is known", views -> views.whileLeaseIsHeldBy("pg-1"), updates());
+        table.add(
+                "A standby rejects new sessions: what else is known",
+                views -> views.whileLeaseIsHeldBy("pg-1")
+                        .with(settings -> settings.defaults = Defaults.REGENT)
+                        .with(Servers.disconnected("pg-1", views.me))
+                        .withMember("pg-2", Map.of("restart_announced", true))
+                        .with(rejectingFor(3)),
+                rejections());
+    }
+
+    private static Map<String, Word> rejections() {
+        var words = new LinkedHashMap<String, Word>();
+        words.put("for 3 s", _ -> {});
+        words.put("for 2 s", views -> views.with(rejectingFor(2)));
+        words.put("since its start", views -> views.with(rejectingFor(12 * 3600)));
+        words.put("by timeouts", views -> views.with(Vitals.sessionsFailFor(60)));
+        words.put("paused", Views::paused);
+        words.put("Patroni's defaults", views -> views.with(settings -> settings.defaults = Defaults.PATRONI));
+        words.put("pg-3 is stopped", views -> views.withMember("pg-3", Map.of("state", "stopped")));
+        return words;
+    }
+
+    private static ServerHealth rejectingFor(int seconds) {
+        return Vitals.with(
+                "failedSessions",
+                Optional.of(new FailedSessions(false, true, "out of memory", Duration.ofSeconds(seconds))));
     }
 
     private static Map<String, Word> failingSessions() {

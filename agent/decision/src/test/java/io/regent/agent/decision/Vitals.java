@@ -47,7 +47,8 @@ public final class Vitals {
     /** Of a server whose new sessions have failed for so long. */
     public static ServerHealth sessionsFailFor(int seconds) {
         return with(
-                "failedSessions", Optional.of(new FailedSessions(false, "out of memory", Duration.ofSeconds(seconds))));
+                "failedSessions",
+                Optional.of(new FailedSessions(false, false, "out of memory", Duration.ofSeconds(seconds))));
     }
 
     /** Of a standby that has found a primary with another system identifier than this one. */

@@ -23,6 +23,9 @@ record OneHostHistory(DefaultCluster cluster, long seed) {
     static final Duration BOUND = Duration.ofSeconds(15);
     private static final Duration DISK_BOUND = Duration.ofSeconds(30);
 
+    /** An agent that is back within {@code ttl} keeps its lease, and times the other fault anew. */
+    private static final Duration AGENT_RESTART = Duration.ofSeconds(5);
+
     /** Failsafe mode keeps new agents out of the leader race for 20 s. */
     private static final Duration SETTLING = Duration.ofSeconds(21);
 
@@ -49,7 +52,11 @@ record OneHostHistory(DefaultCluster cluster, long seed) {
                 world.chronicle().note(host.name(), "FAULT " + fault.description());
                 fault.begin().run();
             }));
-            Duration bound = faults.stream().anyMatch(FaultSpace.Fault::ofDisk) ? DISK_BOUND : BOUND;
+            Duration bound = (faults.stream().anyMatch(FaultSpace.Fault::ofDisk) ? DISK_BOUND : BOUND)
+                    .plus(
+                            faults.size() > 1 && faults.stream().anyMatch(FaultSpace.Fault::killsAgent)
+                                    ? AGENT_RESTART
+                                    : Duration.ZERO);
             var continuedAlone = new AtomicBoolean();
             Duration longest = longestOutage(stage, () -> continuedAlone.compareAndSet(false, leadsAlone(host, world)));
             if (longest.compareTo(bound) > 0 && !(faults.size() > 1 && continuedAlone.get())) {

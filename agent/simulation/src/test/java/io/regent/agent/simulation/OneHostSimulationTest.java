@@ -3,11 +3,13 @@ package io.regent.agent.simulation;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.regent.FullRun;
+import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.oracle.Oracle;
 import io.regent.agent.simulation.server.ServerParts;
 import io.regent.agent.simulation.world.SimulatedNode;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -16,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Goal: on the default cluster, any fault of one host or its links stops writes for at most 15 s, and a hung or full disk for 30 s. Method: faults from
@@ -42,6 +45,41 @@ class OneHostSimulationTest {
                                 .collect(Collectors.joining("\n", "", "\n\n"))
                         + failed.getFirst().story())
                 .isZero();
+    }
+
+    /** The new primary waited for the former one, which was in crash recovery. */
+    @ParameterizedTest
+    @ValueSource(longs = {217, 337, 485})
+    void a_history_that_once_exceeded_the_bound_keeps_it(long seed) {
+        OneHostHistory.Result result = new OneHostHistory(DefaultCluster.WITH_WITNESS, seed).run();
+
+        assertThat(result.sound()).as(result.summary() + result.story()).isTrue();
+    }
+
+    /** A restart does not repair the fault here, so a second one would be in vain. */
+    @ParameterizedTest
+    @CsvSource({"1, ERRORS, 1", "1, STOPPED, 0", "3, ERRORS, 0"})
+    void a_standby_that_alone_rejects_sessions_is_restarted_once(
+            int broken, ServerParts.Failure failure, int restarts) {
+        try (var stage = new Stage(1, 3, DefaultCluster.THREE, Oracle.safety())) {
+            assertThat(stage.recovers(Play.TTL.multipliedBy(2)))
+                    .as(stage::story)
+                    .isTrue();
+            SimulatedNode primary = Play.leader(stage);
+
+            stage.world().nodes().stream()
+                    .sorted(Comparator.comparing(node -> node == primary))
+                    .limit(broken)
+                    .forEach(node -> node.server().parts().fail(ServerParts.Part.NEW_SESSIONS, failure));
+
+            for (Duration time : List.of(OneHostHistory.BOUND, Play.TTL.multipliedBy(3))) {
+                stage.runFor(time);
+                assertThat(stage.world().rulesFired().getOrDefault(Rule.RESTART_REJECTING, 0))
+                        .as(stage::story)
+                        .isEqualTo(restarts);
+            }
+            assertThat(stage.complaint()).as(stage::story).isEmpty();
+        }
     }
 
     @Test

@@ -134,6 +134,7 @@ final class SilentRules {
                 Rule.PEER_HAS_SLOTS);
         because("the simulated store has always room to forget (RowsOfRequests)", Rule.SUCCESSOR_KEPT);
         because("operators write times that can be read (SwitchoverRequestTest)", Rule.REQUEST_UNREADABLE);
+        because("sessions fail in OneHostSimulationTest only", Rule.RESTART_REJECTING);
         because("PostgreSQL is updated in scenarios only (StandbyScenariosTest)", Rule.RESTART_UPDATED_STANDBY);
         because(
                 "clients write too little for a large replay lag (StandbyScenariosTest)",

@@ -103,6 +103,8 @@ final class RuleDetails {
                         .map(failedWork -> failedWork.describe(view))
                         .orElse("");
             case AWAIT_RESTART, NEXT_RESTART -> StandbyRestartQueue.describeAwaited(view);
+            case RESTART_REJECTING ->
+                view.health().failedSessions().map(FailedSessions::reason).orElse("");
             case RESTART_UPDATED_STANDBY -> view.health().receiverFault().orElse("");
             case REQUEST_UNREADABLE -> invalidScheduledTime(view);
             case REQUEST_IMPOSSIBLE -> describeObstacles(view, peer -> FailoverCheck.obstacles(view, peer));

@@ -45,6 +45,7 @@ public final class RunningStandby {
                 .or(() -> SelfRepair.ofRemovedWal(view))
                 .or(() -> StallRepair.decide(view))
                 .or(() -> restartAfterUpdate(view, facts)
+                        .or(() -> RejectingStandby.decide(view, facts))
                         .or(() -> SlotCopying.decide(view, facts))
                         .flatMap(restart -> StandbyRestartQueue.decide(view, restart)))
                 .or(() -> Decisions.waits(view.isStandbyLeader() ? Rule.STANDBY_LEADER : Rule.STANDBY));

@@ -134,10 +134,12 @@ public final class ReconnectingStandbys {
                 && !member.replacesData();
     }
 
-    /** Whether the member is on its way through a normal stop and start, as the former primary is after a switchover. */
+    /** Whether the member is on its way through a normal stop and start, as the former primary is after a switchover. After a failover it has work to do. */
     static boolean isRestarting(Member member) {
         return member.problem().isEmpty()
-                && member.isIn(MemberState.STOPPING, MemberState.STOPPED, MemberState.STARTING, MemberState.RESTARTING);
+                && (member.isIn(MemberState.STOPPING, MemberState.STARTING, MemberState.RESTARTING)
+                        || (member.isIn(MemberState.STOPPED)
+                                && member.data().progress().isEmpty()));
     }
 
     private static boolean isFoundUnreachable(View view, MemberName name) {

@@ -26,7 +26,7 @@ public final class FaultSpace {
      * @param ofDisk whether the longer bound for a hung or full disk applies
      * @param begin lets it happen; it ends by itself
      */
-    public record Fault(String description, boolean ofDisk, Runnable begin) {}
+    public record Fault(String description, boolean ofDisk, boolean killsAgent, Runnable begin) {}
 
     private enum Direction {
         INBOUND,
@@ -96,7 +96,7 @@ public final class FaultSpace {
                         packets,
                         others.stream().map(SimulatedNode::name).toList(),
                         clients ? " and clients" : "");
-        return new Fault(description, false, () -> {
+        return new Fault(description, false, false, () -> {
             ports.forEach(port -> block(direction, others, port, packets, lasting));
             if (dcs) {
                 happen(dcsFault(direction, packets), lasting);
@@ -149,7 +149,8 @@ public final class FaultSpace {
         MemberPart part = chance.oneOf(List.of(MemberPart.values()));
         Failure failure = chance.oneOf(List.of(Failure.values()));
         boolean ofDisk = part == MemberPart.DISK || (part == MemberPart.COMMITS && failure == Failure.ERRORS);
-        return new Fault(part + " " + failure, ofDisk, () -> fail(part, failure, lasting));
+        boolean killsAgent = (part == MemberPart.AGENT || part == MemberPart.HA_LOOP) && failure == Failure.ERRORS;
+        return new Fault(part + " " + failure, ofDisk, killsAgent, () -> fail(part, failure, lasting));
     }
 
     /** PostgreSQL answers a commit with an error of the host only if the disk is full. Any other such error is a crash. */

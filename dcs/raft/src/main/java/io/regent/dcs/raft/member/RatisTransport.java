@@ -64,9 +64,7 @@ public final class RatisTransport implements RpcType {
     @Override
     public RpcFactory newFactory(Parameters parameters) {
         return new Factory(
-                this,
-                parameters.getNonNull(LINKS, MemberConnections.class),
-                parameters.getNonNull(HOOKS, Hooks.class));
+                this, parameters.getNonNull(LINKS, MemberConnections.class), parameters.getNonNull(HOOKS, Hooks.class));
     }
 
     private record Factory(RpcType type, MemberConnections links, Hooks hooks) implements ServerFactory {

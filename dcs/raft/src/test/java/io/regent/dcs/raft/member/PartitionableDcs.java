@@ -179,8 +179,8 @@ final class PartitionableDcs implements AutoCloseable {
     void awaitReadFromAnotherVoter(HostPort voter, Duration atMost) {
         writeUntil(
                 () -> addresses.stream()
-                        .anyMatch(other ->
-                                !other.equals(voter) && ask(other, RequestKind.READ, NO_KEYS) instanceof RaftReply.Done),
+                        .anyMatch(other -> !other.equals(voter)
+                                && ask(other, RequestKind.READ, NO_KEYS) instanceof RaftReply.Done),
                 atMost);
     }
 

@@ -20,7 +20,7 @@ final class ManualBaselineBench {
     static List<BenchResult> measure(BenchSetup setup) {
         System.err.println("by hand");
         var benchResults = new ArrayList<BenchResult>();
-        try (var workspace = new Workspace(LOGS)) {
+        try (var workspace = new Workspace(LOGS, ProductBench.DISK)) {
             var servers = new UnmanagedServers(workspace, setup);
             try (var writer = LibpqSession.writer(servers.ports(), Sql.PASSWORD)) {
                 benchResults.add(BenchResult.millis(
@@ -39,11 +39,11 @@ final class ManualBaselineBench {
                 }));
             }
         }
-        try (var workspace = new Workspace(LOGS.resolve("disk"), ProductBench.DISK)) {
+        try (var workspace = new Workspace(LOGS.resolve("memory"))) {
             var servers = new UnmanagedServers(workspace, setup);
             try (var writer = LibpqSession.writer(servers.ports(), Sql.PASSWORD)) {
                 benchResults.add(BenchResult.millis(
-                        ProductBench.ON_DISK, REPETITIONS.switchovers(), () -> switchOver(servers, writer)));
+                        ProductBench.IN_MEMORY, REPETITIONS.switchovers(), () -> switchOver(servers, writer)));
             }
         }
         return benchResults;

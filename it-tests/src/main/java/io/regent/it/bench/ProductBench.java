@@ -28,7 +28,7 @@ import java.util.function.DoubleSupplier;
 /** All measurements of one product, on a cluster of three. Those that need little CPU may run in parallel with another product's. */
 final class ProductBench implements AutoCloseable {
     static final String SWITCHOVER = "switchover: writes stopped for";
-    static final String ON_DISK = "switchover, data on disk: writes stopped for";
+    static final String IN_MEMORY = "switchover, data in memory: writes stopped for";
     static final String UNDER_LOAD = "switchover under pgbench, 4 clients: writes stopped for";
 
     /** A directory on a real disk; /tmp may be a tmpfs. */
@@ -57,7 +57,7 @@ final class ProductBench implements AutoCloseable {
     private final BenchSetup setup;
     private final Repetitions repetitions;
     private final Workspace workspace;
-    private final ProcessCluster tmpfsCluster;
+    private final ProcessCluster cluster;
     private final List<BenchResult> benchResults = new ArrayList<>();
 
     /** Starts the cluster. */
@@ -65,8 +65,8 @@ final class ProductBench implements AutoCloseable {
         this.product = product;
         this.setup = setup;
         this.repetitions = Repetitions.of(product);
-        this.workspace = new Workspace(logs());
-        this.tmpfsCluster = startCluster(workspace);
+        this.workspace = new Workspace(logs(), DISK);
+        this.cluster = startCluster(workspace);
     }
 
     Product product() {
@@ -79,32 +79,32 @@ final class ProductBench implements AutoCloseable {
 
     /** Runs only the REST API load measurements. */
     void measureRequests() throws IOException {
-        measureRestApi(tmpfsCluster);
+        measureRestApi(cluster);
     }
 
     /** Measures the idle cost. Needs little CPU, so it can run in parallel with another product's. */
     void measureIdle() throws IOException {
-        measureIdleCost(tmpfsCluster);
+        measureIdleCost(cluster);
     }
 
     /** Runs the measurements that need the CPUs for themselves. */
     void measureSteps() throws IOException {
-        measureCommands(tmpfsCluster);
-        benchResults.addAll(RequestBench.healthChecks(tmpfsCluster));
-        try (var writer = writer(tmpfsCluster)) {
-            measureSwitchovers(tmpfsCluster, writer, SWITCHOVER);
-            kills(tmpfsCluster, writer);
-            measureAgentStops(tmpfsCluster, writer);
-            tmpfsCluster.configure("{\"primary_start_timeout\":0}");
-            measureSwitchoversUnderLoad(tmpfsCluster, writer);
+        measureCommands(cluster);
+        benchResults.addAll(RequestBench.healthChecks(cluster));
+        try (var writer = writer(cluster)) {
+            measureSwitchovers(cluster, writer, SWITCHOVER);
+            kills(cluster, writer);
+            measureAgentStops(cluster, writer);
+            cluster.configure("{\"primary_start_timeout\":0}");
+            measureSwitchoversUnderLoad(cluster, writer);
             measureFailovers(
                     writer, "server killed, primary_start_timeout 0", repetitions.failovers(), Node::killPostgres);
         }
-        start(tmpfsCluster);
-        try (var onDisk = new Workspace(logs().resolve("disk"), DISK)) {
-            var processCluster = startCluster(onDisk);
+        start(cluster);
+        try (var inMemory = new Workspace(logs().resolve("memory"))) {
+            var processCluster = startCluster(inMemory);
             try (var writer = writer(processCluster)) {
-                measureSwitchovers(processCluster, writer, ON_DISK);
+                measureSwitchovers(processCluster, writer, IN_MEMORY);
             }
         }
     }
@@ -116,8 +116,8 @@ final class ProductBench implements AutoCloseable {
         addResult(
                 "postmaster hangs: another leads after (given %d s)".formatted(HangBench.WAIT_LIMIT.toSeconds()),
                 "ms",
-                HangBench.millis(tmpfsCluster));
-        try (var writer = writer(tmpfsCluster)) {
+                HangBench.millis(cluster));
+        try (var writer = writer(cluster)) {
             measureFailovers(
                     writer,
                     "agent and server killed",
@@ -232,7 +232,7 @@ final class ProductBench implements AutoCloseable {
             }
             return gap.millis();
         }));
-        String suffix = row.equals(ON_DISK) ? ", on disk" : "";
+        String suffix = row.equals(IN_MEMORY) ? ", in memory" : "";
         steps.forEach((step, millis) -> addResult("    " + step + suffix, "ms", BenchResult.median(millis)));
     }
 
@@ -294,12 +294,12 @@ final class ProductBench implements AutoCloseable {
         progress(what);
         var following = new ArrayList<Double>();
         addResult(what + ": writes stopped for", "ms", median(repetitions, () -> {
-            setup.settle(tmpfsCluster);
-            Node former = tmpfsCluster.awaitLeader();
+            setup.settle(cluster);
+            Node former = cluster.awaitLeader();
             var streams = new AtomicReference<>(Instant.MAX);
             var gap = writer.longestOutageDuring(() -> {
                 fault.accept(former);
-                streams.set(awaitStandbyStreaming(tmpfsCluster.awaitLeaderOtherThan(former), former));
+                streams.set(awaitStandbyStreaming(cluster.awaitLeaderOtherThan(former), former));
             });
             following.add((double)
                     Math.max(0, Duration.between(gap.ended(), streams.get()).toMillis()));

@@ -16,7 +16,7 @@ final class RepmgrBench {
     static List<BenchResult> measure() throws IOException {
         System.err.println("repmgr: switchover");
         var times = new ArrayList<Double>();
-        try (var workspace = new Workspace(Distribution.top().resolve("target/bench/repmgr"))) {
+        try (var workspace = new Workspace(Distribution.top().resolve("target/bench/repmgr"), ProductBench.DISK)) {
             var pair = new RepmgrPair(workspace);
             try (var writer = LibpqSession.writer(pair.ports(), "none")) {
                 for (int i = 0; i < SWITCHOVERS; i++) {

@@ -330,7 +330,7 @@ class ArchitectureTest {
             javax.crypto.Mac|org.bouncycastle.crypto.(macs|generators|signers|digests)..*;
             org.bouncycastle.asn1.ASN1(InputStream|StreamParser|Primitive|Sequence|Set|TaggedObject);
             java.security.Signature;               Keys TlsIdentity
-            javax.crypto.(KDF|SecretKeyFactory);   BundleTransfer PasswordIdentity RunningHosts
+            javax.crypto.(KDF|SecretKeyFactory);   BundleTransfer CachedPbkdf2 PasswordIdentity RunningHosts
             """)
     void no_class_parses_asn1_or_builds_a_key_derivation_or_a_request_signature(
             String primitives, @Nullable String users) {

@@ -126,6 +126,7 @@ final class Daemon {
             AgentSettings file,
             Hangup hangup,
             Runnable afterFirstCycle) {
+        SaltedPasswordCache.install();
         var clocks = Clocks.system();
         var dynamicFile = new DynamicConfigFile(file.postgresql().dataDir());
         var settings = LiveSettings.atStart(source, variables, file, dynamicFile.load());

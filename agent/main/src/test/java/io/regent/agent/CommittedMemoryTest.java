@@ -28,7 +28,8 @@ class CommittedMemoryTest {
         var launcher = new ProcessBuilder("sh", "-c", limit + " && exec sh src/main/dist/bin/regent " + argument);
         launcher.environment().put("REGENT_JAVA_HOME", System.getProperty("java.home"));
         launcher.environment().put("REGENT_JAVA_OPTS", "-XX:+PrintFlagsFinal --version");
-        String output = new String(launcher.redirectErrorStream(true).start().getInputStream().readAllBytes(), UTF_8);
+        String output = new String(
+                launcher.redirectErrorStream(true).start().getInputStream().readAllBytes(), UTF_8);
         return FLAG.matcher(output).results().collect(Collectors.toMap(flag -> flag.group(1), flag -> flag.group(2)));
     }
 }

@@ -23,12 +23,20 @@ class SaltedPasswordCacheTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"secret, salt, 10, 256", "other, salt, 10, 256", "secret, pepper, 10, 256", "secret, salt, 11, 256", "secret, salt, 10, 128"})
-    void each_input_gets_the_result_of_the_jdk(String password, String salt, int iterations, int bits) throws Exception {
+    @CsvSource({
+        "secret, salt, 10, 256",
+        "other, salt, 10, 256",
+        "secret, pepper, 10, 256",
+        "secret, salt, 11, 256",
+        "secret, salt, 10, 128"
+    })
+    void each_input_gets_the_result_of_the_jdk(String password, String salt, int iterations, int bits)
+            throws Exception {
         key(cache, "secret", "salt", 10, 256);
 
         assertThat(key(cache, password, salt, iterations, bits).getEncoded())
-                .isEqualTo(key(Security.getProvider("SunJCE"), password, salt, iterations, bits).getEncoded());
+                .isEqualTo(key(Security.getProvider("SunJCE"), password, salt, iterations, bits)
+                        .getEncoded());
     }
 
     @Test

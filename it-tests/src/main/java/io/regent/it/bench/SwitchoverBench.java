@@ -42,7 +42,8 @@ final class SwitchoverBench {
 
     /** Prints a Markdown table. */
     static void run(int rounds) {
-        var table = new MarkdownTable("write outage of a switchover on disk, in s", "median", "shortest", "longest", "all");
+        var table =
+                new MarkdownTable("write outage of a switchover on disk, in s", "median", "shortest", "longest", "all");
         for (Product product : Product.values()) {
             measure(product, rounds)
                     .forEach((request, seconds) -> table.add(
@@ -58,7 +59,8 @@ final class SwitchoverBench {
     private static Map<Request, List<Double>> measure(Product product, int rounds) {
         var outages = new EnumMap<Request, List<Double>>(Request.class);
         String name = product.name().toLowerCase(Locale.ROOT);
-        try (var workspace = new Workspace(Distribution.top().resolve("target/bench/switchover-" + name), ProductBench.DISK)) {
+        try (var workspace =
+                new Workspace(Distribution.top().resolve("target/bench/switchover-" + name), ProductBench.DISK)) {
             ProcessCluster cluster = BenchSetup.DEFAULT.start(workspace, product);
             BenchSetup.DEFAULT.settle(cluster);
             try (var writer = LibpqSession.writer(

@@ -145,7 +145,7 @@ final class LocalStatus {
     }
 
     Optional<ListenAddresses> listen() {
-        return process.isAlive() ? lastListen : Optional.empty();
+        return process.postmaster().flatMap(_ -> lastListen);
     }
 
     Optional<TimelineHistory> history() {

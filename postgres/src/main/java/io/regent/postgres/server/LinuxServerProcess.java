@@ -339,13 +339,24 @@ public final class LinuxServerProcess implements ServerProcess {
 
     /** Whether the title of the startup process shows that it waits for a recovery conflict. */
     public boolean showsRecoveryConflict() {
-        return !pidsWithTitle(ProcessTitle::isInConflict).isEmpty();
+        return !childrenWithTitle(ProcessTitle::isInConflict).isEmpty();
     }
 
     /** The PIDs of the server's processes whose titles match the predicate. */
     List<Long> pidsWithTitle(Predicate<String> kind) {
         return liveProcesses().stream()
                 .map(ProcessTable.Entry::pid)
+                .filter(pid -> kind.test(ProcessTable.title(pid)))
+                .toList();
+    }
+
+    /**
+     * Like {@link #pidsWithTitle} for a running postmaster, without a scan of the host's processes. The kernel can omit a child while another one exits
+     * (proc_tid_children(5)), so this is for polling, and proves no exit.
+     */
+    List<Long> childrenWithTitle(Predicate<String> kind) {
+        return postmaster().stream()
+                .flatMap(known -> ProcessTable.children(known.pid()).orElseGet(() -> pidsWithTitle(kind)).stream())
                 .filter(pid -> kind.test(ProcessTable.title(pid)))
                 .toList();
     }

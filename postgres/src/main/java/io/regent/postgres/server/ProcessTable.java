@@ -96,6 +96,19 @@ final class ProcessTable {
         return new Scan(List.copyOf(entries), complete);
     }
 
+    /** The children of a process that has one thread; empty if it has exited, or the kernel does not list them. */
+    static Optional<List<Long>> children(long pid) {
+        try {
+            return Optional.of(
+                    Arrays.stream(read(pid, "task/" + pid + "/children").split(" "))
+                            .filter(child -> !child.isEmpty())
+                            .map(Long::valueOf)
+                            .toList());
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
     private static LongStream pids() {
         @Nullable String[] names = new File(PROC).list();
         return Arrays.stream(names == null ? new String[0] : names)

@@ -25,7 +25,7 @@ public record ReceiverWakeup(LinuxServerProcess process) {
         List<Long> before = List.of();
         for (Duration pause : CHECK_INTERVALS) {
             Thread.sleep(pause);
-            List<Long> receivers = process.pidsWithTitle(ProcessTitle::isReceiver);
+            List<Long> receivers = process.childrenWithTitle(ProcessTitle::isReceiver);
             if (receivers.isEmpty()) {
                 wakeStartupProcess();
             } else if (receivers.equals(before)
@@ -51,6 +51,6 @@ public record ReceiverWakeup(LinuxServerProcess process) {
     }
 
     void wakeStartupProcess() {
-        process.pidsWithTitle(ProcessTitle::isStartup).forEach(startup -> Kernel.signal(startup, Kernel.HUP));
+        process.childrenWithTitle(ProcessTitle::isStartup).forEach(startup -> Kernel.signal(startup, Kernel.HUP));
     }
 }

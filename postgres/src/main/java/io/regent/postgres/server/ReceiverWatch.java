@@ -80,7 +80,7 @@ public final class ReceiverWatch implements AutoCloseable {
         int rejections = 0;
         try {
             while (upstream.get().isPresent()) {
-                List<Long> receivers = process.pidsWithTitle(ProcessTitle::isReceiver);
+                List<Long> receivers = process.childrenWithTitle(ProcessTitle::isReceiver);
                 if (!receivers.isEmpty()) {
                     if (awaitExitAndCheckIfStreamed(receivers.getFirst())) {
                         restart = ConditionWait.of(UPSTREAM_RESTART_TIMEOUT);

@@ -223,7 +223,9 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
         ConditionWait warningDelay = ConditionWait.of(settings.startTimeout());
         boolean warned = false;
         boolean sentQuit = false;
-        while (process.isAlive()) {
+        // The shutdown checkpoint is reported first: the proof that all processes have exited takes scans of the whole
+        // host.
+        for (progress.ifPresent(StopProgress::poll); process.isAlive(); progress.ifPresent(StopProgress::poll)) {
             if (!sentQuit && progress.isPresent() && isIn(ControlData.State.IN_CRASH_RECOVERY)) {
                 LOG.info("Stopping PostgreSQL in immediate mode, because it is in crash recovery");
                 process.signal(Signal.QUIT);
@@ -235,7 +237,6 @@ public record ServerControl(PostgresSettings settings, LinuxServerProcess proces
                         pgCtlTimeoutText());
                 warned = true;
             }
-            progress.ifPresent(StopProgress::poll);
             guard.ifPresent(present -> present.check(data(), listener));
             if (conditionWait.hasTimedOut()) {
                 return new Outcome.StillRunning();

@@ -48,7 +48,7 @@ final class StopProgress {
         shutDown = checkpoint.isPresent();
         if (shutDown) {
             // List the WAL senders before the listener queries the standbys, so that no exit in between is missed.
-            senders.addAll(process.pidsWithTitle(ProcessTitle::isSender));
+            senders.addAll(process.childrenWithTitle(ProcessTitle::isSender));
         }
         checkpoint.ifPresent(listener::onShutdownCheckpoint);
         if (!shutDown && !sessionsGone && nextSessionCheck.hasTimedOut()) {

@@ -8,6 +8,7 @@ import io.regent.postgres.control.DataDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -77,6 +78,32 @@ class LinuxServerProcessTest {
             assertThat(server.adopt(new DataDirectory(data)).isPresent()).isEqualTo(recognized);
         } finally {
             process.destroyForcibly();
+        }
+    }
+
+    @Test
+    void the_children_of_the_postmaster_are_found_by_title_until_it_exits() throws IOException {
+        Path data = Files.createDirectory(folder.resolve("data"));
+        Path program = Files.createSymbolicLink(folder.resolve("postgres"), Path.of("/bin/bash"));
+        String children =
+                "exec 3<&0; for title in walreceiver checkpointer; do (exec -a \"postgres: $title\" cat <&3) & done; wait";
+        Process postmaster = new ProcessBuilder(program.toString(), "-c", children)
+                .directory(data.toFile())
+                .start();
+        try (var _ = postmaster.getOutputStream()) {
+            Files.writeString(data.resolve("postmaster.pid"), "%d\n%s\n1\n5432\n".formatted(postmaster.pid(), data));
+            var server = new LinuxServerProcess(data, "postgres");
+            until(() -> server.adopt(new DataDirectory(data)).isPresent());
+            until(() -> server.childrenWithTitle(title -> title.startsWith("postgres: "))
+                            .size()
+                    == 2);
+
+            assertThat(server.childrenWithTitle(ProcessTitle::isReceiver))
+                    .map(ProcessTable::title)
+                    .containsExactly("postgres: walreceiver");
+
+            postmaster.toHandle().destroyForcibly();
+            until(() -> server.childrenWithTitle(_ -> true).isEmpty());
         }
     }
 }

@@ -68,6 +68,9 @@ final class RatisServer implements RatisTransport.Hooks, AutoCloseable {
 
     private static final Duration HUNG_REQUEST_TIMEOUT = Duration.ofSeconds(10);
 
+    /** Keeps a hung disk from blocking the agent's exit. A start fails on the lock of the directory meanwhile, and is repeated. */
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(10);
+
     private final StorageFailure storageFailure = new StorageFailure();
     private final KeyStateMachine stateMachine = new KeyStateMachine(storageFailure, this::checkConfiguration);
     private final LeaseExpirer leaseExpirer = new LeaseExpirer(this);
@@ -490,6 +493,19 @@ final class RatisServer implements RatisTransport.Hooks, AutoCloseable {
         }
         // Wakes up requests that wait for an entry which Ratis has dropped.
         storageFailure.report("the Raft server has stopped");
+        awaitShutdown();
+    }
+
+    /** If Ratis has begun to shut down by itself, its {@code close} returns at once, while another thread still writes and locks the files. */
+    private void awaitShutdown() {
+        TimeBudget budget = TimeBudget.of(SHUTDOWN_TIMEOUT);
+        for (int round = 1; isShuttingDown() && !budget.isExhausted(); round++) {
+            budget.sleepBeforeRetry(round);
+        }
+    }
+
+    private boolean isShuttingDown() {
+        return info().map(DivisionInfo::getLifeCycleState).equals(Optional.of(LifeCycle.State.CLOSING));
     }
 
     /**
@@ -509,12 +525,19 @@ final class RatisServer implements RatisTransport.Hooks, AutoCloseable {
         }
     }
 
-    /** Transfers the Raft leadership if this member is the voter to be removed. Returns a redirect unless this member is still the Raft leader. */
+    /**
+     * Transfers the Raft leadership if this member is the voter to be removed. Returns the reply unless this member may remove that voter now.
+     *
+     * <p>A Raft leader never removes itself. If it lost its leadership before the others had that entry, it would refuse them its vote, because its
+     * Raft log is longer. And Ratis lets no voter stand for election that is being removed, so two voters would never elect a leader again.
+     */
     Optional<RaftReply> beforeRemovalOf(HostPort voter) {
-        if (voter.equals(self)) {
-            transferLeadership();
+        if (!voter.equals(self)) {
+            return isRaftLeader() ? Optional.empty() : Optional.of(notLeader());
         }
-        return isRaftLeader() ? Optional.empty() : Optional.of(notLeader());
+        transferLeadership();
+        // A refusal is not repeated at once, which matters because each transfer blocks all writes.
+        return Optional.of(isRaftLeader() ? RaftReply.done("it is the Raft leader, and no other voter has taken over in time") : notLeader());
     }
 
     /**

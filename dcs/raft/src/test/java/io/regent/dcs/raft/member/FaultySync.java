@@ -16,9 +16,7 @@ final class FaultySync {
 
     static void inject(RatisServer voter, Supplier<CompletableFuture<Void>> sync) {
         try {
-            var server = (RaftServer) field(voter, "server").get(voter);
-            RaftServer.Division division =
-                    server.getDivision(server.getGroupIds().iterator().next());
+            RaftServer.Division division = division(voter);
             Object writer = field(division.getRaftLog(), "fileLogWorker").get(division.getRaftLog());
             StateMachine.DataApi faulty = new StateMachine.DataApi() {
                 @Override
@@ -35,7 +33,7 @@ final class FaultySync {
                                     (_, method, arguments) -> method.getName().equals("data")
                                             ? faulty
                                             : method.invoke(division.getStateMachine(), arguments)));
-        } catch (ReflectiveOperationException | IOException e) {
+        } catch (ReflectiveOperationException e) {
             throw new LinkageError("Ratis has changed", e);
         }
     }
@@ -48,6 +46,16 @@ final class FaultySync {
             return turn::unlock;
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("Consensus has changed", e);
+        }
+    }
+
+    /** The part of Ratis that runs this voter. */
+    static RaftServer.Division division(RatisServer voter) {
+        try {
+            var server = (RaftServer) field(voter, "server").get(voter);
+            return server.getDivision(server.getGroupIds().iterator().next());
+        } catch (ReflectiveOperationException | IOException e) {
+            throw new LinkageError("Ratis has changed", e);
         }
     }
 

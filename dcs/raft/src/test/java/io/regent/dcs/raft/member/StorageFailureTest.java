@@ -2,6 +2,10 @@ package io.regent.dcs.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.regent.dcs.adapter.TimeBudget;
+import java.util.stream.Stream;
+import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.server.RaftServer;
 import io.regent.Await;
 import io.regent.FreePorts;
 import io.regent.dcs.HostPort;
@@ -176,6 +180,32 @@ class StorageFailureTest {
         assertRepaired();
 
         assertThat(RatisFiles.configurationIn(files.configuration())).isPresent();
+    }
+
+    /** Ratis shuts a voter down by itself, for example one that is removed. The next run repairs and locks the same files. */
+    @Test
+    void closing_waits_for_a_shutdown_that_ratis_has_begun() throws IOException {
+        RatisServer voter = start(alone, QUICK);
+        Await.until(voter::isRaftLeader);
+        RaftServer.Division division = FaultySync.division(voter);
+        var stateAfterClose = new CompletableFuture<LifeCycle.State>();
+
+        // The last snapshot needs this monitor, as if the disk were slow.
+        synchronized (division.getStateMachine()) {
+            Thread.ofPlatform().start(division::close);
+            Await.until(() -> !voter.isAlive());
+            Thread closing = Thread.ofPlatform().start(() -> {
+                voter.close();
+                stateAfterClose.complete(division.getInfo().getLifeCycleState());
+            });
+            Await.until(() -> stateAfterClose.isDone() || isPolling(closing));
+        }
+
+        assertThat(stateAfterClose.join()).isEqualTo(LifeCycle.State.CLOSED);
+    }
+
+    private static boolean isPolling(Thread thread) {
+        return Stream.of(thread.getStackTrace()).anyMatch(frame -> frame.getClassName().equals(TimeBudget.class.getName()));
     }
 
     private void assertRepaired() throws IOException {

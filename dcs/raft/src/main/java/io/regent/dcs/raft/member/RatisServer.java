@@ -537,7 +537,10 @@ final class RatisServer implements RatisTransport.Hooks, AutoCloseable {
         }
         transferLeadership();
         // A refusal is not repeated at once, which matters because each transfer blocks all writes.
-        return Optional.of(isRaftLeader() ? RaftReply.done("it is the Raft leader, and no other voter has taken over in time") : notLeader());
+        return Optional.of(
+                isRaftLeader()
+                        ? RaftReply.done("it is the Raft leader, and no other voter has taken over in time")
+                        : notLeader());
     }
 
     /**

@@ -28,7 +28,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** The vote of a two-member cluster follows its primary, so each switchover removes the voter that is the Raft leader. */
 class RaftLeaderRemovalTest {
 
-    private static final ElectionTimeouts ELECTIONS = new ElectionTimeouts(Duration.ofMillis(500), Duration.ofMillis(1000));
+    private static final ElectionTimeouts ELECTIONS =
+            new ElectionTimeouts(Duration.ofMillis(500), Duration.ofMillis(1000));
     private static final Duration PATIENCE = Duration.ofSeconds(2);
     private static final ConnectionSecurity OPEN = ConnectionSecurity.of(Optional.empty(), Optional.empty());
 
@@ -41,7 +42,8 @@ class RaftLeaderRemovalTest {
 
     private final HostPort first = new HostPort("127.0.0.1", FreePorts.next());
     private final HostPort second = new HostPort("127.0.0.1", FreePorts.next());
-    private final RaftClusterIdentity pair = new RaftClusterIdentity(UUID.randomUUID(), Map.of(first.text(), "one", second.text(), "two"), List.of());
+    private final RaftClusterIdentity pair =
+            new RaftClusterIdentity(UUID.randomUUID(), Map.of(first.text(), "one", second.text(), "two"), List.of());
     private final AtomicReference<Stage> stage = new AtomicReference<>(Stage.BEFORE_TRANSFER);
 
     @TempDir
@@ -52,7 +54,8 @@ class RaftLeaderRemovalTest {
         try (var one = new Voter(first);
                 var two = new Voter(second)) {
             // Ratis does not count the vote of a voter whose log is empty.
-            Await.until(() -> one.server.progress().appliedIndex() >= 0 && two.server.progress().appliedIndex() >= 0);
+            Await.until(() -> one.server.progress().appliedIndex() >= 0
+                    && two.server.progress().appliedIndex() >= 0);
             var asked = new AtomicReference<>(one);
             Await.until(() -> {
                 asked.set(one.server.isRaftLeader() ? one : two);
@@ -83,7 +86,10 @@ class RaftLeaderRemovalTest {
         }
         try {
             return stage.get() == Stage.STALLED
-                    && (request.kind() != RequestKind.APPEND || AppendEntriesRequestProto.parseFrom(request.body()).getEntriesCount() > 0);
+                    && (request.kind() != RequestKind.APPEND
+                            || AppendEntriesRequestProto.parseFrom(request.body())
+                                            .getEntriesCount()
+                                    > 0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -99,13 +105,18 @@ class RaftLeaderRemovalTest {
 
         Voter(HostPort address) throws IOException {
             this.address = address;
-            this.settings = new RatisSettings(Files.createDirectory(folder.resolve(Integer.toString(address.port()))), ELECTIONS);
+            this.settings = new RatisSettings(
+                    Files.createDirectory(folder.resolve(Integer.toString(address.port()))), ELECTIONS);
             this.server = new RatisServer(address, pair, settings, connections);
-            this.listener = new MemberListener(address, OPEN, request -> isLost(request) ? new RaftReply.Failed("timed out") : server.handle(request));
+            this.listener = new MemberListener(
+                    address,
+                    OPEN,
+                    request -> isLost(request) ? new RaftReply.Failed("timed out") : server.handle(request));
         }
 
         RaftReply remove(HostPort voter) {
-            return server.handle(new RaftRequest(RequestKind.MEMBERSHIP, PATIENCE, UUID.randomUUID(), 0, Membership.remove(voter)));
+            return server.handle(
+                    new RaftRequest(RequestKind.MEMBERSHIP, PATIENCE, UUID.randomUUID(), 0, Membership.remove(voter)));
         }
 
         void restart() throws IOException {

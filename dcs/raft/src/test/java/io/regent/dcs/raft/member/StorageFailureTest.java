@@ -2,13 +2,10 @@ package io.regent.dcs.raft.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.regent.dcs.adapter.TimeBudget;
-import java.util.stream.Stream;
-import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.server.RaftServer;
 import io.regent.Await;
 import io.regent.FreePorts;
 import io.regent.dcs.HostPort;
+import io.regent.dcs.adapter.TimeBudget;
 import io.regent.dcs.raft.link.ConnectionSecurity;
 import io.regent.dcs.raft.link.MemberConnections;
 import io.regent.dcs.raft.link.MemberListener;
@@ -26,6 +23,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.MetadataProto;
@@ -36,7 +34,9 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.AtomicFileOutputStream;
+import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -205,7 +205,8 @@ class StorageFailureTest {
     }
 
     private static boolean isPolling(Thread thread) {
-        return Stream.of(thread.getStackTrace()).anyMatch(frame -> frame.getClassName().equals(TimeBudget.class.getName()));
+        return Stream.of(thread.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().equals(TimeBudget.class.getName()));
     }
 
     private void assertRepaired() throws IOException {

@@ -17,8 +17,10 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.LongPredicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +38,7 @@ class MutantsTest {
     private static final long COVERED_SEEDS = FullRun.count(1, 3);
     private static final boolean REWRITE = "rewrite".equals(System.getProperty("golden"));
 
+    private static final Pattern SELECTED = Pattern.compile(System.getProperty("regent.sim.mutants", ".*"));
     private static final Path REMEMBERED = Path.of("src/test/resources/io/regent/agent/simulation/mutants.seeds");
 
     /** The seeds by the mutants that are caught in them. */
@@ -59,8 +62,9 @@ class MutantsTest {
             Files.write(
                     REMEMBERED,
                     Mutant.all().stream()
-                            .filter(CAUGHT::containsKey)
-                            .map(mutant -> mutant.name() + " " + CAUGHT.get(mutant))
+                            .flatMap(mutant -> Stream.ofNullable(
+                                            isSelected(mutant) ? CAUGHT.get(mutant) : remembered.get(mutant.name()))
+                                    .map(seed -> mutant.name() + " " + seed))
                             .toList());
         }
     }
@@ -86,10 +90,15 @@ class MutantsTest {
     /** A mutant that patches the production code has to compile it and load the agent again, which is left to the suite. */
     static List<Mutant> mutants() {
         return Mutant.all().stream()
+                .filter(MutantsTest::isSelected)
                 .filter(mutant -> FullRun.isOn()
                         || REWRITE
                         || mutant.experiment().patches().isEmpty())
                 .toList();
+    }
+
+    private static boolean isSelected(Mutant mutant) {
+        return SELECTED.matcher(mutant.name()).matches();
     }
 
     static List<Covered> covered() {

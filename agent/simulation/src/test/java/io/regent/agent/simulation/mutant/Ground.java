@@ -16,6 +16,8 @@ enum Ground {
     WHOLE(3, Wiring.whole()),
     /** A cluster of two, where one that is left has nobody to ask. */
     PAIR(2, Wiring.whole()),
+    /** The same, where the second crash or demotion for a lost DCS makes a member defer to the other, for longer than a history lasts. */
+    TIGHT_BUDGET(2, Wiring.with("regent", Map.of("crash_budget", 1, "crash_window", 3_600, "crash_hold", 3_600))),
     /** Neither fence timer nor supervisor, so that only the cycle protects. */
     NO_FENCE(3, Wiring.withoutFence()),
     NO_SUPERVISOR(3, new Wiring() {

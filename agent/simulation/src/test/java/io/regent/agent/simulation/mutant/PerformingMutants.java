@@ -3,7 +3,6 @@ package io.regent.agent.simulation.mutant;
 import static io.regent.agent.simulation.fault.Kind.CHANGE_TTL;
 import static io.regent.agent.simulation.fault.Kind.CUT_FROM_STORE;
 import static io.regent.agent.simulation.fault.Kind.CUT_NODES;
-import static io.regent.agent.simulation.fault.Kind.FAILOVER;
 import static io.regent.agent.simulation.fault.Kind.FREEZE_BACKEND;
 import static io.regent.agent.simulation.fault.Kind.FREEZE_POSTMASTER;
 import static io.regent.agent.simulation.fault.Kind.FULL_DISK;
@@ -25,6 +24,7 @@ import static io.regent.agent.simulation.fault.Kind.SWITCHOVER;
 import static io.regent.agent.simulation.mutant.Ground.CONSENT;
 import static io.regent.agent.simulation.mutant.Ground.NO_FENCE;
 import static io.regent.agent.simulation.mutant.Ground.NO_SUPERVISOR;
+import static io.regent.agent.simulation.mutant.Ground.TIGHT_BUDGET;
 import static io.regent.agent.simulation.mutant.Ground.WHOLE;
 
 import java.util.List;
@@ -140,7 +140,9 @@ final class PerformingMutants {
                     "HOLDS_BACK_FOR_EVER",
                     "leaves the race to others that do the same",
                     "O4",
-                    WHOLE.under(KILL_SERVER, SWITCHOVER, FAILOVER)
+                    // Only one member gives way for repeated crashes, so the other must defer for its link to the DCS.
+                    TIGHT_BUDGET
+                            .under(KILL_SERVER, CUT_FROM_STORE)
                             .patched(Patch.decision(
                                     "decision/outage/LeaderOutage",
                                     "return !view.isLeaderlessForTtl() &&",

@@ -132,7 +132,8 @@ final class LocalRaftServer {
 
     /** Why this member has no working Raft server. */
     String reason() {
-        return current().flatMap(raftServer ->
+        return current()
+                .flatMap(raftServer ->
                         raftServer.storageFailure().map(this::cannotWrite).or(raftServer::backlog))
                 .orElse(waitReason);
     }

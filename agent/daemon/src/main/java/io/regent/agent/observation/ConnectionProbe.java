@@ -60,6 +60,7 @@ public final class ConnectionProbe extends RepeatedProbe {
     private final Runnable wakeLoop;
     private volatile Optional<FailedSessions> failedSessions = Optional.empty();
     private volatile boolean primary;
+    private boolean hadShortLease;
     private long sessionsFailSince;
     private Duration lastCheckTook = Duration.ZERO;
     private volatile int failures;
@@ -91,14 +92,18 @@ public final class ConnectionProbe extends RepeatedProbe {
 
     /** Sets whether a server is running that should accept connections, and whether it is a primary. */
     void watch(boolean running, boolean isPrimary) {
-        boolean urgent = (isPrimary && !primary) || (running && stall.isEmpty() && isPostmasterStopped());
+        // The first HA cycle of an agent observes the server before it has read ttl from the DCS.
+        boolean isShort = ttl.get().compareTo(LeaseTiming.MIN_TTL) < 0;
+        boolean urgent = (isPrimary && !(primary && hadShortLease))
+                || (running && stall.isEmpty() && isPostmasterStopped());
+        hadShortLease = isShort;
         serverRuns = running;
         primary = isPrimary;
         if (!running) {
             failedSessions = Optional.empty();
             promptSessions = 0;
             reset();
-        } else if (urgent && ttl.get().compareTo(LeaseTiming.MIN_TTL) < 0) {
+        } else if (urgent && isShort) {
             probeNow();
         }
     }

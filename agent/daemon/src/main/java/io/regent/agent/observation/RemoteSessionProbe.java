@@ -3,6 +3,7 @@ package io.regent.agent.observation;
 import io.regent.agent.clock.MachineClock;
 import io.regent.agent.view.Settings;
 import io.regent.dcs.Cluster;
+import io.regent.dcs.ConditionType;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.Postgres;
@@ -103,7 +104,7 @@ final class RemoteSessionProbe extends MemberProbe {
                 .isPresent();
     }
 
-    /** A leader that reports blocked writes may have locked its clients out. In failsafe mode its member key may have expired. */
+    /** A leader that reports blocked writes knows the cause, but a wait for standbys can hide this one. In failsafe mode its member key may have expired. */
     private boolean shouldAdmit(Member leader) {
         return settings.get().boundsOutages()
                 && settings.get().rewindAllowed()
@@ -111,7 +112,7 @@ final class RemoteSessionProbe extends MemberProbe {
                 && (isInFailsafeMode()
                         || (leader.publishesConditions()
                                 && leader.isRunningPrimary()
-                                && leader.writesBlocked().isEmpty()));
+                                && leader.writesBlocked().stream().allMatch(blocked -> blocked.cause() == ConditionType.SYNC_STANDBY)));
     }
 
     private Optional<String> failureAt(Member member) {

@@ -35,7 +35,7 @@ class OneHostSimulationTest {
         int count = Integer.getInteger("regent.sim.histories", first == 1 ? FullRun.count(12, 2_000) : 1);
 
         List<OneHostHistory.Result> failed = LongStream.range(first, first + count)
-                .mapToObj(seed -> new OneHostHistory(CLUSTERS.get((int) (seed % CLUSTERS.size())), seed).run())
+                .mapToObj(OneHostSimulationTest::run)
                 .filter(result -> !result.sound())
                 .toList();
 
@@ -47,11 +47,10 @@ class OneHostSimulationTest {
                 .isZero();
     }
 
-    /** The new primary waited for the former one, which was in crash recovery. */
     @ParameterizedTest
-    @ValueSource(longs = {217, 337, 485})
+    @ValueSource(longs = {217, 337, 485, 620, 777})
     void a_history_that_once_exceeded_the_bound_keeps_it(long seed) {
-        OneHostHistory.Result result = new OneHostHistory(DefaultCluster.WITH_WITNESS, seed).run();
+        OneHostHistory.Result result = run(seed);
 
         assertThat(result.sound()).as(result.summary() + result.story()).isTrue();
     }
@@ -162,6 +161,10 @@ class OneHostSimulationTest {
             assertThat(stage.complaint()).as(stage::story).isEmpty();
             assertThat(failovers).isOne();
         }
+    }
+
+    private static OneHostHistory.Result run(long seed) {
+        return new OneHostHistory(CLUSTERS.get((int) (seed % CLUSTERS.size())), seed).run();
     }
 
     private static void assertFailovers(long expected, Consumer<Stage> story) {

@@ -94,8 +94,8 @@ public final class ConnectionProbe extends RepeatedProbe {
     void watch(boolean running, boolean isPrimary) {
         // The first HA cycle of an agent observes the server before it has read ttl from the DCS.
         boolean isShort = ttl.get().compareTo(LeaseTiming.MIN_TTL) < 0;
-        boolean urgent = (isPrimary && !(primary && hadShortLease))
-                || (running && stall.isEmpty() && isPostmasterStopped());
+        boolean urgent =
+                (isPrimary && !(primary && hadShortLease)) || (running && stall.isEmpty() && isPostmasterStopped());
         hadShortLease = isShort;
         serverRuns = running;
         primary = isPrimary;

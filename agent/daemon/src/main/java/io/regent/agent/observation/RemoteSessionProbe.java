@@ -112,7 +112,8 @@ final class RemoteSessionProbe extends MemberProbe {
                 && (isInFailsafeMode()
                         || (leader.publishesConditions()
                                 && leader.isRunningPrimary()
-                                && leader.writesBlocked().stream().allMatch(blocked -> blocked.cause() == ConditionType.SYNC_STANDBY)));
+                                && leader.writesBlocked().stream()
+                                        .allMatch(blocked -> blocked.cause() == ConditionType.SYNC_STANDBY)));
     }
 
     private Optional<String> failureAt(Member member) {

@@ -194,7 +194,7 @@ final class RatisServer implements RatisTransport.Hooks, AutoCloseable {
     }
 
     private RaftReply append(AppendEntriesRequestProto request) throws IOException {
-        if (leader().filter(unreachableLeader::take).isPresent()) {
+        if (leader().filter(unreachableLeader::onAppend).isPresent()) {
             return new RaftReply.NotLeader(Optional.empty());
         }
         backlog.recordRequest(request.getLeaderCommit(), lastFlushedIndex(), System.nanoTime());

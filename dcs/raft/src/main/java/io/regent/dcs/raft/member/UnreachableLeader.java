@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
@@ -29,22 +30,33 @@ final class UnreachableLeader {
     private final Supplier<List<HostPort>> voters;
     private final Predicate<HostPort> answers;
     private final Duration timeout;
+    private final LongSupplier clock;
     private final AtomicBoolean checking = new AtomicBoolean();
     private final AtomicReference<Optional<HostPort>> found = new AtomicReference<>(Optional.empty());
+    private volatile long lastAppend;
+    private volatile boolean hasPaused;
 
     /** @param answers whether a member answers within {@code timeout} */
-    UnreachableLeader(HostPort self, Supplier<List<HostPort>> voters, Predicate<HostPort> answers, Duration timeout) {
+    UnreachableLeader(
+            HostPort self,
+            Supplier<List<HostPort>> voters,
+            Predicate<HostPort> answers,
+            Duration timeout,
+            LongSupplier clock) {
         this.self = self;
         this.voters = voters;
         this.answers = answers;
         this.timeout = timeout;
+        this.clock = clock;
+        this.lastAppend = clock.getAsLong();
     }
 
     static UnreachableLeader over(
             MemberConnections connections, HostPort self, Supplier<List<HostPort>> voters, ElectionTimeouts elections) {
         Duration timeout = elections.longest().dividedBy(2);
         var probe = RaftRequest.of(RequestKind.STATE, timeout, new byte[0]);
-        return new UnreachableLeader(self, voters, member -> answers(connections, member, probe), timeout);
+        return new UnreachableLeader(
+                self, voters, member -> answers(connections, member, probe), timeout, System::nanoTime);
     }
 
     private static boolean answers(MemberConnections connections, HostPort member, RaftRequest probe) {
@@ -63,10 +75,18 @@ final class UnreachableLeader {
         }
     }
 
-    /** Whether this follower should ask that leader for the leadership. True once for each finding. */
-    boolean take(HostPort leader) {
+    /** Records a request of that leader, and returns whether to answer by asking for the leadership. True once for each finding. */
+    boolean onAppend(HostPort leader) {
+        if (isPausing()) {
+            hasPaused = true;
+        }
+        lastAppend = clock.getAsLong();
         Optional<HostPort> current = found.get();
         return current.equals(Optional.of(leader)) && found.compareAndSet(current, Optional.empty());
+    }
+
+    private boolean isPausing() {
+        return clock.getAsLong() - lastAppend > timeout.toNanos();
     }
 
     private void check(HostPort leader) {
@@ -85,17 +105,23 @@ final class UnreachableLeader {
         }
     }
 
-    /** The majority shows that the fault is not this member's own, and that it could win the election. */
+    /**
+     * Steady heartbeats show that neither host is overloaded, when a transfer would only delay the renewal of leases further. The majority shows that the fault
+     * is not this member's own, and that it could win the election.
+     */
     boolean shouldBeReplaced(HostPort leader) throws InterruptedException {
+        hasPaused = false;
         for (int probe = 0; probe < PROBES; probe++) {
-            long begun = System.nanoTime();
+            long begun = clock.getAsLong();
             if (answers.test(leader)) {
                 return false;
             }
-            Thread.sleep(timeout.minusNanos(System.nanoTime() - begun));
+            Thread.sleep(timeout.minusNanos(clock.getAsLong() - begun));
         }
         List<HostPort> all = voters.get();
-        return all.contains(self)
+        return !hasPaused
+                && !isPausing()
+                && all.contains(self)
                 && all.stream()
                                 .filter(voter -> voter.equals(self) || (!voter.equals(leader) && answers.test(voter)))
                                 .count()

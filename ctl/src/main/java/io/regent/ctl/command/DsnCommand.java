@@ -11,14 +11,12 @@ import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.pki.PkiDirectory;
 import io.regent.restapi.client.ClientTls;
-import io.regent.settings.values.ListenAddress;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /** {@code dsn}: prints a member's host and port in libpq's syntax, or a client configuration that covers all members. */
 public final class DsnCommand implements Command {
@@ -45,7 +43,7 @@ public final class DsnCommand implements Command {
                 "Print a connection string with all members, or an HAProxy configuration",
                 List.of("libpq", "jdbc", "haproxy"),
                 "--format");
-        syntax.flag("With --format libpq or jdbc: connect through the members' PgBouncers", PGBOUNCER);
+        syntax.flag("With --format: connect through the members' PgBouncers", PGBOUNCER);
     }
 
     @Override
@@ -56,14 +54,12 @@ public final class DsnCommand implements Command {
             throw new Refusal("--role and --member are mutually exclusive options");
         }
         Optional<String> format = arguments.text("--format");
-        if (arguments.has(PGBOUNCER)
-                && (role.isPresent() || format.orElse("haproxy").equals("haproxy"))) {
-            throw new Refusal(
-                    PGBOUNCER + " needs --format libpq or jdbc, and no --role: the poolers lead to the primary");
+        if (arguments.has(PGBOUNCER) && (role.isPresent() || format.isEmpty())) {
+            throw new Refusal(PGBOUNCER + " needs --format, and no --role: the poolers lead to the primary");
         }
         if (format.isPresent()) {
             commandContext.terminal().printLine(clientConfiguration(format.get(), arguments, commandContext));
-            printLimits(format.get(), commandContext.terminal());
+            printLimits(format.get(), arguments.has(PGBOUNCER), commandContext.terminal());
             return;
         }
         RoleFilter filter = role.orElse(member.isPresent() ? RoleFilter.ANY : RoleFilter.LEADER);
@@ -82,11 +78,14 @@ public final class DsnCommand implements Command {
     }
 
     /** Uses standard error, so that a script gets only the string. A libpq that lacks an option says so itself. */
-    private static void printLimits(String format, Terminal terminal) {
+    private static void printLimits(String format, boolean throughPoolers, Terminal terminal) {
         if (format.equals("jdbc")) {
             terminal.printError(ClientConfiguration.JDBC_LIMITS);
         } else if (format.equals("libpq") && terminal.audience() == Terminal.Audience.PERSON) {
             terminal.printError(ClientConfiguration.LIBPQ_LIMITS);
+        }
+        if (throughPoolers && !format.equals("haproxy")) {
+            terminal.printError(ClientConfiguration.POOLER_LIMITS);
         }
     }
 
@@ -107,7 +106,11 @@ public final class DsnCommand implements Command {
                         "--role: %s is not allowed with --format, it must be primary, replica or any".formatted(other));
         };
         List<Member> members = members(arguments, context);
-        var clients = new ClientConfiguration(members, arguments.has(PGBOUNCER) ? poolers(members) : List.of());
+        if (arguments.has(PGBOUNCER)
+                && members.stream().map(ClientConfiguration::pooler).allMatch(Optional::isEmpty)) {
+            throw new Refusal("No member has a PgBouncer. Run: regentctl pgbouncer setup");
+        }
+        var clients = new ClientConfiguration(members, arguments.has(PGBOUNCER));
         var file = new SettingsDocument(context.config().source().settings());
         Map<String, String> tls = tls(file);
         // A pooler has the managed certificate, even if an adopted server has kept its own.
@@ -142,17 +145,6 @@ public final class DsnCommand implements Command {
             }
             return members;
         }
-    }
-
-    private static List<HostPort> poolers(List<Member> members) {
-        List<HostPort> poolers = members.stream()
-                .flatMap(member -> member.pgbouncer().stream())
-                .flatMap(address -> ListenAddress.parseOne(address, OptionalInt.empty()).stream())
-                .toList();
-        if (poolers.isEmpty()) {
-            throw new Refusal("No member has a PgBouncer. Run: regentctl pgbouncer setup");
-        }
-        return poolers;
     }
 
     /** The TLS options for clients, copied from the replication connection, so that clients verify the servers as the standbys do. */

@@ -3,12 +3,14 @@ package io.regent.ctl.output;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.postgres.os.ShellWords;
+import io.regent.settings.values.ListenAddress;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -17,9 +19,9 @@ import java.util.stream.Collectors;
  * Generates client configurations that find a member of the right role by themselves, also after a failover.
  *
  * @param members each of them has published its PostgreSQL address
- * @param poolers the PgBouncers that the connection strings name; none for the members themselves
+ * @param throughPoolers whether clients connect to the members' PgBouncers
  */
-public record ClientConfiguration(List<Member> members, List<HostPort> poolers) {
+public record ClientConfiguration(List<Member> members, boolean throughPoolers) {
 
     /** Which servers a client accepts, with the values for libpq's {@code target_session_attrs} and JDBC's {@code targetServerType}. */
     public enum TargetRole {
@@ -50,14 +52,22 @@ public record ClientConfiguration(List<Member> members, List<HostPort> poolers) 
 
     /** What a user of {@link #libpq} must know. Linux also applies {@code tcp_user_timeout} to a peer whose receive window stays closed. */
     public static final String LIBPQ_LIMITS = """
-            Note: tcp_user_timeout needs libpq 12 or later on Linux. Other clients notice a lost host in time only through an HAProxy on their own host.
-            Leave it out for COPY FROM and pg_restore: it also ends a session whose server reads none of the waiting data for %d s.\
+            Note: this string needs libpq 12 or later on Linux. With psycopg 3 it needs version 3.1.13, and with Ruby's pg version 1.6.
+            Other clients get past a lost host in time only through an HAProxy on their own host: regentctl dsn --format haproxy
+            Leave out tcp_user_timeout for COPY FROM and pg_restore: it also ends a session whose server reads none of the waiting data for %d s.\
             """.formatted(SILENCE_TIMEOUT);
 
     /** What a user of {@link #jdbc} must know. pgjdbc 42.7 can set neither the keepalive times nor {@code TCP_USER_TIMEOUT}. */
     public static final String JDBC_LIMITS = """
             Note: a pgjdbc session on a lost host hangs for 15 minutes or more. Its only remedy, socketTimeout, also ends longer queries.
             To notice a lost host within 10 s, connect through an HAProxy on the application's host: regentctl dsn --format haproxy\
+            """;
+
+    /** What a user of a connection string with the poolers must know besides. */
+    public static final String POOLER_LIMITS = """
+            Note: the loss of a pooler's host affects its sessions, even if that host is a standby's.
+            HAProxy prefers the leader's pooler, at port 5002: regentctl dsn --pgbouncer --format haproxy
+            Prepared statements need PgBouncer 1.24, and in psycopg also libpq 17. Otherwise set psycopg's prepare_threshold=None.\
             """;
 
     /** A libpq connection string. {@code tls} has {@code sslmode} and {@code sslrootcert} if they are set. */
@@ -81,7 +91,9 @@ public record ClientConfiguration(List<Member> members, List<HostPort> poolers) 
         var text = new StringBuilder(
                 "jdbc:postgresql://%s/postgres?targetServerType=%s&connectTimeout=%d&tcpKeepAlive=true"
                         .formatted(joined(HostPort::text), targetRole.jdbc, CONNECT_TIMEOUT));
-        if (!poolers.isEmpty()) {
+        // pgjdbc has one connectTimeout for all hosts. In a fixed order, a lost host would always use it up.
+        text.append("&loadBalanceHosts=true");
+        if (throughPoolers) {
             // PgBouncer keeps prepared statements by default only from version 1.24 on.
             text.append("&prepareThreshold=0");
         }
@@ -132,31 +144,64 @@ public record ClientConfiguration(List<Member> members, List<HostPort> poolers) 
                     balance roundrobin
                     option httpchk GET /replica?stuck=false&lag=128MB
                     http-check expect status 200
-                %s""".formatted(servers, servers);
+                %s""".formatted(servers, servers) + (throughPoolers ? poolerSection() : "");
+    }
+
+    /** Only the loss of a pooler ends its sessions, so they survive a switchover. */
+    private String poolerSection() {
+        var text = new StringBuilder("""
+
+
+                # Port 5002 leads to a PgBouncer. A new session gets the leader's, which the loss of a standby does not affect.
+                listen pgbouncer
+                    bind *:5002""");
+        for (Member member : members) {
+            pooler(member).ifPresent(address -> {
+                text.append("\n    server %s %s check".formatted(serverName(member), address.text()));
+                restApi(member)
+                        .ifPresent(_ -> text.append(
+                                "\n    use-server %1$s if { srv_is_up(primary/%1$s) }".formatted(serverName(member))));
+            });
+        }
+        return text.toString();
+    }
+
+    /** The address of the member's PgBouncer, if it has one. */
+    public static Optional<HostPort> pooler(Member member) {
+        return member.pgbouncer().flatMap(address -> ListenAddress.parseOne(address, OptionalInt.empty()));
+    }
+
+    private static String serverName(Member member) {
+        return Pattern.compile("[^\\w.-]")
+                .matcher(member.name().value())
+                .replaceAll(other -> ":%x".formatted(other.group().codePointAt(0)));
+    }
+
+    private static boolean usesHttps(Member member) {
+        return member.apiUrl().orElse("").startsWith("https:");
+    }
+
+    private static Optional<HostPort> restApi(Member member) {
+        return HostPort.ofUrl(member.apiUrl().orElse(""), usesHttps(member) ? HTTPS : HTTP);
     }
 
     private static String server(Member member, String tls) {
-        String name = Pattern.compile("[^\\w.-]")
-                .matcher(member.name().value())
-                .replaceAll(other -> ":%x".formatted(other.group().codePointAt(0)));
+        String name = serverName(member);
         HostPort address = member.address().orElseThrow();
-        String url = member.apiUrl().orElse("");
-        boolean https = url.startsWith("https:");
-        return HostPort.ofUrl(url, https ? HTTPS : HTTP)
+        return restApi(member)
                 .map(api -> "    server %s %s check%s port %d%s"
                         .formatted(
                                 name,
                                 address.text(),
                                 api.host().equals(address.host()) ? "" : " addr " + api.hostText(),
                                 api.port(),
-                                https ? tls : ""))
+                                usesHttps(member) ? tls : ""))
                 .orElse("    # %s has not published the address of its REST API".formatted(name));
     }
 
     private String joined(Function<HostPort, String> part) {
-        return (poolers.isEmpty()
-                        ? members.stream().map(member -> member.address().orElseThrow())
-                        : poolers.stream())
+        return members.stream()
+                .flatMap(member -> (throughPoolers ? pooler(member) : member.address()).stream())
                 .map(part)
                 .collect(Collectors.joining(","));
     }

@@ -23,7 +23,7 @@ class ClientConfigurationTest {
                     new Member(
                             new MemberName("b"),
                             Map.of("conn_url", "postgres://b/postgres", "api_url", "http://b:8008/patroni"))),
-            List.of());
+            false);
 
     @Test
     void each_client_gets_its_own_quoting() {

@@ -80,6 +80,7 @@
     <jqwik.version>1.9.3</jqwik.version>
     <archunit.version>1.5.1</archunit.version>
     <testcontainers.version>2.0.5</testcontainers.version>
+    <hikaricp.version>7.1.0</hikaricp.version>
     <debezium.version>3.8.0.Final</debezium.version>
 
     <errorprone.version>2.54.0</errorprone.version>

@@ -8,17 +8,29 @@ import io.regent.it.harness.Workspace;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 
 /** Connection strings that are exactly what {@code regentctl dsn} prints, with a login added. */
-record PrintedRoutes(String libpq, String jdbc) {
+public record PrintedRoutes(String libpq, String jdbc) {
 
-    private static final String PROXY_PORT = "5000";
+    private static final int PROXY_PORT = 5000;
+
+    /** Takes the strings from a function that returns the command's output for a format. */
+    public static PrintedRoutes of(UnaryOperator<String> dsn, String user, String password) {
+        return new PrintedRoutes(
+                firstLine(dsn.apply("libpq")) + " dbname=postgres user=%s password=%s".formatted(user, password),
+                firstLine(dsn.apply("jdbc")) + "&user=%s&password=%s".formatted(user, password));
+    }
+
+    /** The same strings with one address in place of the members'. */
+    public PrintedRoutes at(String host, int port) {
+        return new PrintedRoutes(
+                libpq.replaceFirst("host=\\S+ port=\\S+", "host=%s port=%d".formatted(host, port)),
+                jdbc.replaceFirst("//[^/]+/", "//%s:%d/".formatted(host, port)));
+    }
 
     static PrintedRoutes direct(ProcessCluster cluster) {
-        return new PrintedRoutes(
-                firstLine(dsn(cluster, "libpq"))
-                        + " dbname=postgres user=%s password=%s".formatted(Sql.USER, Sql.PASSWORD),
-                firstLine(dsn(cluster, "jdbc")) + "&user=%s&password=%s".formatted(Sql.USER, Sql.PASSWORD));
+        return of(format -> dsn(cluster, format), Sql.USER, Sql.PASSWORD);
     }
 
     /** Starts HAProxy with the printed file, and returns the strings with its address in place of the members'. */
@@ -29,10 +41,7 @@ record PrintedRoutes(String libpq, String jdbc) {
                 Map.of(),
                 workspace.path("."),
                 workspace.log("haproxy")));
-        PrintedRoutes direct = direct(cluster);
-        return new PrintedRoutes(
-                direct.libpq.replaceFirst("host=\\S+ port=\\S+", "host=localhost port=" + PROXY_PORT),
-                direct.jdbc.replaceFirst("//[^/]+/", "//localhost:%s/".formatted(PROXY_PORT)));
+        return direct(cluster).at("localhost", PROXY_PORT);
     }
 
     private static String dsn(ProcessCluster cluster, String format) {

@@ -307,7 +307,8 @@ final class Host {
         return builder.start();
     }
 
-    private List<String> inNamespaces(List<String> command) {
+    /** The command line that runs a program on this host as root. */
+    List<String> inNamespaces(List<String> command) {
         var commandLine = new ArrayList<>(
                 List.of("nsenter", "--target=" + processOne().pid(), "--pid", "--net", "--mount", "--ipc", "--uts"));
         commandLine.addAll(command);

@@ -1,6 +1,7 @@
 package io.regent.it.torture;
 
 import io.regent.it.harness.Pid;
+import io.regent.it.harness.WaitFor;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -47,6 +48,13 @@ final class Service {
     synchronized void kill() {
         shouldRun = false;
         program().ifPresent(ProcessHandle::destroyForcibly);
+    }
+
+    /** Sends SIGTERM, and starts the program again when it has ended. */
+    synchronized void restart() {
+        program().ifPresent(ProcessHandle::destroy);
+        WaitFor.until("the end of " + name, WaitFor.WAIT_LIMIT, () -> process == null || !process.isAlive());
+        start();
     }
 
     /** Called when the host loses power. Kills {@code nsenter} too: it stops when its program is stopped, and would then never reap it. */

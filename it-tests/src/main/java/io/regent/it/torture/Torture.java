@@ -34,8 +34,8 @@ import picocli.CommandLine.Spec;
                 "%nExit code: 0 when all held, 1 when not, 2 when it could not run, 77 when this machine does not allow it.")
 public final class Torture implements Callable<Integer> {
 
-    private static final Path HOSTS = Path.of("/mnt/hosts");
-    private static final Path LOGS = Path.of("/mnt/logs");
+    static final Path HOSTS = Path.of("/mnt/hosts");
+    static final Path LOGS = Path.of("/mnt/logs");
 
     private static final int MAX_MINUTES_OR_ROUNDS = 10_000;
 

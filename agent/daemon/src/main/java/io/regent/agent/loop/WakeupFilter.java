@@ -20,7 +20,6 @@ public final class WakeupFilter {
             ClusterKey.REMOVED,
             ClusterKey.UPGRADE,
             ClusterKey.SWITCH,
-            ClusterKey.CONVERT,
             ClusterKey.DCS_MOVES);
 
     /** The keys that only the leader writes. A standby must soon see a change of {@code /sync}, which its health checks report to load balancers. */
@@ -32,6 +31,9 @@ public final class WakeupFilter {
      * that matters follows the release, and one right before it would delay it.
      */
     private static final Duration STANDBY_WAKEUP_DELAY = Duration.ofSeconds(1);
+
+    /** A conversion writes its key for each stage and member, and no decision depends on that key. One HA cycle reads many such changes. */
+    private static final Duration CONVERSION_WAKEUP_DELAY = Duration.ofSeconds(1);
 
     private final Set<ClusterKey> knownMemberKeys = ConcurrentHashMap.newKeySet();
 
@@ -48,6 +50,9 @@ public final class WakeupFilter {
     public Optional<Duration> wakeupDelay(ClusterKey key) {
         if (URGENT_KEYS.contains(key) || (key.isMember() && knownMemberKeys.add(key))) {
             return Optional.of(Duration.ZERO);
+        }
+        if (key.equals(ClusterKey.CONVERT)) {
+            return Optional.of(CONVERSION_WAKEUP_DELAY);
         }
         if (key.equals(ClusterKey.FAILOVER)) {
             return Optional.of(leads.getAsBoolean() ? Duration.ZERO : STANDBY_WAKEUP_DELAY);

@@ -1,18 +1,23 @@
 package io.regent.ctl.command;
 
 import io.regent.ctl.session.CommandContext;
+import io.regent.ctl.session.EmbeddedDcs;
 import io.regent.ctl.session.MemberApis;
 import io.regent.ctl.usage.ParsedArguments;
 import io.regent.ctl.usage.Syntax;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.Member;
 import io.regent.dcs.RegentVersion;
+import io.regent.dcs.raft.RaftStatus;
 import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer;
+import java.time.Duration;
 import java.util.List;
 
-/** {@code version}: prints the versions of this tool and of a cluster's members. */
+/** {@code version}: prints the versions of this tool and of a cluster's members and witnesses. */
 public final class VersionCommand implements Command {
+
+    private static final Duration DCS_TIMEOUT = Duration.ofSeconds(5);
 
     @Override
     public String name() {
@@ -34,22 +39,45 @@ public final class VersionCommand implements Command {
     @Override
     public void run(ParsedArguments arguments, CommandContext commandContext) {
         // Scripts that call patronictl rely on getting a Patroni version.
-        String version = ProgramName.PROGRAM.equals("patronictl") ? RegentVersion.COMPATIBLE : RegentVersion.current();
+        boolean isPatronictl = ProgramName.PROGRAM.equals("patronictl");
+        String version = isPatronictl ? RegentVersion.COMPATIBLE : RegentVersion.current();
         commandContext.terminal().printData(ProgramName.PROGRAM + " version " + version + "\n");
         if (CommonArguments.cluster(arguments).isPresent()) {
             commandContext.terminal().printLine("");
             MemberApis memberApis = commandContext.memberApis();
             List<String> names = CommonArguments.members(arguments);
             try (var dcsCluster = ClusterOpener.open(arguments, commandContext)) {
-                dcsCluster.readAll().members(Cluster::members).stream()
+                List<Member> members = dcsCluster.readAll().members(Cluster::members);
+                members.stream()
                         .filter(member -> member.apiUrl().isPresent())
                         .filter(member ->
                                 names.isEmpty() || names.contains(member.name().value()))
                         .forEach(member -> commandContext
                                 .terminal()
                                 .printLine(member.name() + ": " + versionText(member, memberApis)));
+                if (!isPatronictl) {
+                    EmbeddedDcs.tryStatus(commandContext.config(), DCS_TIMEOUT).stream()
+                            .flatMap(status -> status.members().stream())
+                            .filter(host -> members.stream()
+                                    .noneMatch(member -> member.name().value().equals(nameOf(host))))
+                            .filter(host -> names.isEmpty() || names.contains(nameOf(host)))
+                            .forEach(host ->
+                                    commandContext.terminal().printLine(nameOf(host) + ": " + versionText(host)));
+                }
             }
         }
+    }
+
+    private static String nameOf(RaftStatus.Member host) {
+        return host.placement().host().name().orElse(host.address().text());
+    }
+
+    /** A witness has no REST API, so it is asked as a member of the embedded DCS. */
+    private static String versionText(RaftStatus.Member host) {
+        return host.isReachable()
+                ? "embedded DCS (Regent %s)"
+                        .formatted(host.placement().version().orElse("0.4.0 or earlier"))
+                : "failed to get version: this voter of the embedded DCS is unreachable";
     }
 
     private static String versionText(Member member, MemberApis memberApis) {

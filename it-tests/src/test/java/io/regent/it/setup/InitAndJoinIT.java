@@ -43,6 +43,7 @@ class InitAndJoinIT {
         SetupHost witness = host("w");
         List<String> tokens = SetupHost.tokens(member.init("--ttl=20").orFail());
         witness.join(member, tokens.getFirst(), "--witness").orFail();
+        assertThat(member.ctl("version", "main").orFail()).containsPattern("(?m)^w: embedded DCS \\(Regent \\S+\\)$");
         Path file = witness.path("witness.yml");
         String joined = Files.readString(file);
         Files.writeString(file, joined.replaceAll("(?m)^  authentication:\\n(    .*\\n)+", ""));

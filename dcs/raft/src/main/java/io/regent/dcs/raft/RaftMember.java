@@ -4,6 +4,7 @@ import io.regent.dcs.DcsHost;
 import io.regent.dcs.EmbeddedDcsMember;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.InvalidDcsSettings;
+import io.regent.dcs.RegentVersion;
 import io.regent.dcs.raft.link.ConnectionSecurity;
 import io.regent.dcs.raft.link.MemberConnections;
 import io.regent.dcs.raft.link.MemberListener;
@@ -62,7 +63,7 @@ public final class RaftMember implements EmbeddedDcsMember {
                 self,
                 settings.partners(),
                 settings.directory(),
-                new RaftMemberState.Placement(host, settings.autoVoters()),
+                new RaftMemberState.Placement(host, settings.autoVoters(), Optional.of(RegentVersion.current())),
                 settings.elections(),
                 memberConnections);
         HostPort address = settings.bind().orElse(self);

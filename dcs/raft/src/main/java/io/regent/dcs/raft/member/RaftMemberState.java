@@ -68,13 +68,14 @@ public record RaftMemberState(
             List<HostPort> lagging) {}
 
     /**
-     * The settings that determine whether a member gets a vote: its host's name and site, and whether votes are assigned automatically.
+     * How a member is installed. Its host's name and site, and whether votes are assigned automatically, determine whether it gets a vote.
      *
      * @param isAutomatic {@code raft.auto_voters}
+     * @param version of Regent; 0.4.0 does not report it
      */
-    public record Placement(DcsHost host, boolean isAutomatic) {
+    public record Placement(DcsHost host, boolean isAutomatic, Optional<String> version) {
 
-        public static final Placement MANUAL = new Placement(DcsHost.UNNAMED, false);
+        public static final Placement MANUAL = new Placement(DcsHost.UNNAMED, false, Optional.empty());
     }
 
     /** Whether this member, whose address is given, is the Raft leader and does not list {@code other} as a voter. */
@@ -92,6 +93,7 @@ public record RaftMemberState(
         placement.host().name().ifPresent(name -> fields.put("name", name));
         placement.host().site().ifPresent(site -> fields.put("site", site));
         fields.put("auto_voters", placement.isAutomatic());
+        placement.version().ifPresent(version -> fields.put("regent", version));
         fields.put("copy", hasCopy);
         lastRecoverableIndex.ifPresent(index -> fields.put(READABLE, index));
         diskTrouble.ifPresent(cause -> fields.put(DISK_TROUBLE, cause));
@@ -131,7 +133,8 @@ public record RaftMemberState(
                 unlistedPeers(fields),
                 new Placement(
                         new DcsHost(text(fields, "name"), text(fields, "site")),
-                        Boolean.TRUE.equals(fields.get("auto_voters"))),
+                        Boolean.TRUE.equals(fields.get("auto_voters")),
+                        text(fields, "regent")),
                 Boolean.TRUE.equals(fields.get("copy")),
                 fields.containsKey(READABLE) ? OptionalLong.of(number(fields, READABLE)) : OptionalLong.empty(),
                 text(fields, DISK_TROUBLE));

@@ -47,6 +47,7 @@ public final class SyncRepSessions implements AutoCloseable {
 
     private final Supplier<PostgresSettings> settings;
     private Optional<SqlSession> session = Optional.empty();
+    private Optional<String> sessionUser = Optional.empty();
 
     /** The session is opened at the first query. */
     public SyncRepSessions(Supplier<PostgresSettings> settings) {
@@ -117,9 +118,15 @@ public final class SyncRepSessions implements AutoCloseable {
         session = Optional.empty();
     }
 
+    /** A lockout spares the session's own role, so the session follows a change of the agents' superuser. */
     private SqlSession session() throws SQLException {
-        if (session.isEmpty()) {
-            session = Optional.of(Sessions.local(settings.get(), Optional.of(QUERY_TIMEOUT)));
+        PostgresSettings current = settings.get();
+        Optional<String> user = current.authentication().superuser().username();
+        if (session.isEmpty() || !user.equals(sessionUser)) {
+            SqlSession opened = Sessions.local(current, Optional.of(QUERY_TIMEOUT));
+            close();
+            session = Optional.of(opened);
+            sessionUser = user;
         }
         return session.orElseThrow();
     }

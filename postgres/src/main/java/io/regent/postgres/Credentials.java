@@ -36,6 +36,11 @@ public record Credentials(
         return new Credentials(username, Optional.of(onlyPassword), options);
     }
 
+    /** Whether the role has a password or a client certificate. Without one, it usually logs in only on the Unix socket. */
+    public boolean hasSecret() {
+        return !password.orElse("").isEmpty() || options.containsKey("sslcert");
+    }
+
     /** Never shows the password. */
     @Override
     public String toString() {

@@ -7,6 +7,7 @@ import io.regent.cluster.doctor.DoctorFinding;
 import io.regent.cluster.doctor.RemedyStep;
 import io.regent.ctl.doctor.observation.ObservationResult;
 import io.regent.ctl.doctor.observation.Observations;
+import io.regent.ctl.doctor.observation.SettingsDocument;
 import io.regent.dcs.DivergedCommits;
 import io.regent.dcs.operation.UpgradeRecord;
 import java.util.ArrayList;
@@ -14,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Reports what {@code doctor} could not check, so that it is not assumed to be healthy. */
 final class CoverageRules {
@@ -49,6 +51,8 @@ final class CoverageRules {
 
     private static Optional<DoctorFinding> checkIncompleteConfiguration(Observations observations) {
         var evidence = new ArrayList<String>();
+        var remedy = new RemedyStep(
+                "on the host of a member, with its configuration", "regentctl -c /etc/regent/regent.yml doctor");
         if (!observations.isMemberConfig()) {
             evidence.add(observations.clusterTarget().file()
                     + " is not a member's configuration: the REST API settings, watchdog, files and services were"
@@ -56,14 +60,21 @@ final class CoverageRules {
         }
         if (observations.isLive()
                 && observations.servers().values().stream().anyMatch(ObservationResult.NotObserved.class::isInstance)) {
-            evidence.add("postgresql.authentication.superuser is not set in %s: PostgreSQL was not checked"
-                    .formatted(observations.clusterTarget().source("postgresql.authentication")));
+            SettingsDocument superuser = observations.localConfig().section("postgresql.authentication.superuser");
+            boolean lacksPassword = superuser.has("username")
+                    && Stream.of("password", "password_file", "password_command")
+                            .allMatch(setting ->
+                                    superuser.text(setting).orElse("").isEmpty());
+            evidence.add("postgresql.authentication.superuser %s in %s: PostgreSQL was not checked"
+                    .formatted(
+                            lacksPassword ? "has no password" : "is not set",
+                            observations.clusterTarget().source("postgresql.authentication")));
+            if (lacksPassword) {
+                remedy = new RemedyStep(
+                        "give the agents a superuser with a password",
+                        observations.clusterTarget().program() + " convert run --only certificates --only roles");
+            }
         }
-        return DoctorFinding.ifAny(
-                NOT_EXAMINED,
-                evidence,
-                List.of(new RemedyStep(
-                        "on the host of a member, with its configuration",
-                        "regentctl -c /etc/regent/regent.yml doctor")));
+        return DoctorFinding.ifAny(NOT_EXAMINED, evidence, List.of(remedy));
     }
 }

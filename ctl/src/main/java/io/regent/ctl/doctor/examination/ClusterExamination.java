@@ -218,7 +218,10 @@ public final class ClusterExamination {
             }
             return switch (ServerDiagnostics.query(server(member), DATABASE, superuser.get(), timeout)) {
                 case DiagnosticsResult.Collected(ServerDiagnostics survey) -> new ObservedValue<>(survey);
-                case DiagnosticsResult.NotCollected(String cause) -> new ObservationFailed<>(cause);
+                case DiagnosticsResult.NotCollected(String cause, boolean isLoginRejected) ->
+                    isLoginRejected && !superuser.get().hasSecret()
+                            ? new NotObserved<>()
+                            : new ObservationFailed<>(cause);
             };
         }
 

@@ -7,5 +7,5 @@ public sealed interface DiagnosticsResult {
     record Collected(ServerDiagnostics survey) implements DiagnosticsResult {}
 
     /** The server was unreachable, the login was refused, or a query failed or timed out. */
-    record NotCollected(String cause) implements DiagnosticsResult {}
+    record NotCollected(String cause, boolean isLoginRejected) implements DiagnosticsResult {}
 }

@@ -87,7 +87,8 @@ public record ServerDiagnostics(
                     clock,
                     CommitSettingsQuery.run(sqlSession)));
         } catch (SQLException e) {
-            return new DiagnosticsResult.NotCollected(SessionFailure.of(e).message());
+            return new DiagnosticsResult.NotCollected(
+                    SessionFailure.of(e).message(), SessionFailure.isLoginRejected(e));
         }
     }
 

@@ -6,8 +6,10 @@ import java.util.HexFormat;
 /** Passwords that Regent generates. By their format, {@code regentctl rotate-password} recognizes that they were not chosen by an operator. */
 public final class GeneratedPassword {
 
+    /** A generated password is this many bytes, in hexadecimal. */
+    public static final int BYTES = 24;
+
     private static final String PREFIX = "regent-";
-    private static final int BYTES = 24;
     private static final String RANDOM_PART = "[0-9a-f]{%d}".formatted(2 * BYTES);
 
     private GeneratedPassword() {}

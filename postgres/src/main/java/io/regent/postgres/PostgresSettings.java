@@ -96,7 +96,7 @@ public record PostgresSettings(
 
     /** The same settings with other server parameters. */
     public PostgresSettings withParameters(Map<String, Object> others) {
-        return with(programs, others, hbaLines, identLines, hostsLines, forRoles);
+        return with(programs, authentication, others, hbaLines, identLines, hostsLines, forRoles);
     }
 
     /** The effective settings for a server in this role, with the role-specific ones applied. */
@@ -107,6 +107,7 @@ public record PostgresSettings(
         merged.putAll(overrides.parameters());
         return with(
                 programs,
+                authentication,
                 merged,
                 overrides.hbaLines().orElse(hbaLines),
                 overrides.identLines().orElse(identLines),
@@ -124,7 +125,7 @@ public record PostgresSettings(
                         overrides.hbaLines(),
                         overrides.identLines(),
                         overrides.hostsLines())));
-        return with(programs, change.apply(parameters), hbaLines, identLines, hostsLines, changed);
+        return with(programs, authentication, change.apply(parameters), hbaLines, identLines, hostsLines, changed);
     }
 
     /** The same settings with other binaries, and a change of each {@code pg_hba} line in every role. */
@@ -139,11 +140,17 @@ public record PostgresSettings(
                         overrides.hbaLines().map(change),
                         overrides.identLines(),
                         overrides.hostsLines())));
-        return with(others, parameters, change.apply(hbaLines), identLines, hostsLines, changed);
+        return with(others, authentication, parameters, change.apply(hbaLines), identLines, hostsLines, changed);
+    }
+
+    /** A copy that logs in with other roles. */
+    public PostgresSettings withAuthentication(Authentication others) {
+        return with(programs, others, parameters, hbaLines, identLines, hostsLines, forRoles);
     }
 
     private PostgresSettings with(
             Programs programs,
+            Authentication authentication,
             Map<String, Object> parameters,
             List<String> hbaLines,
             List<String> identLines,

@@ -4,6 +4,7 @@ import io.regent.dcs.ClusterKey;
 import io.regent.dcs.DcsKeys;
 import io.regent.dcs.Precondition;
 import io.regent.dcs.WriteAnswer;
+import io.regent.postgres.GeneratedPassword;
 import io.regent.postgres.os.DurableFile;
 import io.regent.transport.json.JsonBinding;
 import java.io.IOException;
@@ -20,8 +21,6 @@ import javax.crypto.spec.HKDFParameterSpec;
 
 /** Gives managed certificates to the members of a cluster that runs already. Each step is safe to repeat, and durable when it returns. */
 public final class RunningHosts {
-
-    private static final int PASSWORD_BYTES = 16;
 
     private RunningHosts() {}
 
@@ -60,7 +59,7 @@ public final class RunningHosts {
         try {
             var parameters = HKDFParameterSpec.ofExtract()
                     .addIKM(directory.authority(directory.state()).key().getEncoded())
-                    .thenExpand(purpose.getBytes(StandardCharsets.UTF_8), PASSWORD_BYTES);
+                    .thenExpand(purpose.getBytes(StandardCharsets.UTF_8), GeneratedPassword.BYTES);
             return HexFormat.of().formatHex(KDF.getInstance("HKDF-SHA256").deriveData(parameters));
         } catch (GeneralSecurityException e) {
             throw new PkiFailure("Cannot derive a password from the CA key", e);

@@ -94,7 +94,7 @@ public record ClusterSettings(
         return problems.notAsWritten().stream().map(Fault::toString).toList();
     }
 
-    static EffectiveSettings effective(DynamicConfig dynamic, Map<String, Object> local) {
+    public static EffectiveSettings effective(DynamicConfig dynamic, Map<String, Object> local) {
         if (dynamic.excess().isPresent()) {
             return new EffectiveSettings.Refused(
                     List.of(new Fault("/config", dynamic.excess().orElseThrow(), Optional.empty())));

@@ -97,6 +97,13 @@ public record RawConfiguration(Map<String, Object> document, Map<String, Setting
         return layers.merged();
     }
 
+    /** The configuration from one file alone. */
+    public static RawConfiguration ofFile(Path file) {
+        var layers = new Layers();
+        layers.add(text(file), file.toString());
+        return layers.merged();
+    }
+
     /** The configuration from the environment alone, which may be empty. */
     public static RawConfiguration ofEnvironment(Map<String, String> environment) {
         if (!environment.getOrDefault(CONFIGURATION_VARIABLE, "").isBlank()) {

@@ -20,13 +20,16 @@ record Cluster(String name, List<Host> hosts) {
 
     /** Runs the join commands that init or regentctl have printed, one on each of the new hosts. */
     void join(List<Host> joining, String printed) {
-        List<String> lines =
-                JOIN.matcher(printed).results().map(MatchResult::group).toList();
+        List<String> lines = joinCommands(printed);
         assertThat(lines).as("the join commands in: " + printed).hasSizeGreaterThanOrEqualTo(joining.size());
         joining.parallelStream()
                 .forEach(host -> assertThat(host.runRecorded("%s --yes", lines.get(joining.indexOf(host))))
                         .doesNotContain("could not archive WAL"));
         hosts.addAll(joining);
+    }
+
+    static List<String> joinCommands(String printed) {
+        return JOIN.matcher(printed).results().map(MatchResult::group).toList();
     }
 
     List<Host> running() {

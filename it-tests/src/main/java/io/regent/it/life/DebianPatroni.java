@@ -48,14 +48,13 @@ record DebianPatroni(Cluster cluster, TestEtcd etcd) {
         return new DebianPatroni(cluster, etcd);
     }
 
-    /** Debian's template, with its own lines for {@code pg_rewind} and clients turned on, and with WAL archiving. The superuser has no password. */
+    /** Debian's template, with its own line for clients turned on, and with WAL archiving. The superuser has no password, and there is no rewind role. */
     private static void configure(Host host, TestEtcd etcd) throws IOException {
         Path template = host.file("/etc/patroni/config.yml.in");
         Files.writeString(
                 template,
                 Files.readString(template)
-                        .replaceAll(
-                                "(?m)^#( +(- host +all +all +@NETWORK@|rewind:|(username|password): \"rewind))", "$1")
+                        .replaceAll("(?m)^#( +- host +all +all +@NETWORK@)", "$1")
                         .replace("\n      parameters:\n", """
 
                                       parameters:

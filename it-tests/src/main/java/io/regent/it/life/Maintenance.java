@@ -70,10 +70,12 @@ final class Maintenance {
 
     /** Reinitializes a standby, as in docs/replicas.md. */
     static void reinitialize(LifecycleRun lifecycle) {
+        reinitialize(lifecycle, lifecycle.randomElement(lifecycle.cluster().standbys()));
+    }
+
+    static void reinitialize(LifecycleRun lifecycle, Host standby) {
         assertThat(lifecycle.regentctl(
-                        "reinit %s %s --wait --force",
-                        lifecycle.cluster().name(),
-                        lifecycle.randomElement(lifecycle.cluster().standbys())))
+                        "reinit %s %s --wait --force", lifecycle.cluster().name(), standby))
                 .contains("Success");
     }
 

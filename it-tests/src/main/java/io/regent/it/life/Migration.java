@@ -37,6 +37,10 @@ final class Migration {
         application.stop();
         application.start();
 
+        assertThat(primary.run("regentctl doctor").output())
+                .contains("superuser has no password")
+                .doesNotContain("server-silent");
+
         heading("convert");
         Duration wait = application.longestWaitDuring(() -> {
             convert(primary);
@@ -45,6 +49,7 @@ final class Migration {
         });
         heading("the longest wait of a write through HAProxy was %d ms, with %d kinds of errors"
                 .formatted(wait.toMillis(), application.failures().size()));
+        converted.forEach(host -> host.runRecorded("dpkg --purge patroni"));
         assertThat(startTimes()).as("PostgreSQL keeps running").isEqualTo(started);
         lifecycle.distributeCaBundle();
         application.useProxy(Optional.empty());
@@ -64,9 +69,17 @@ final class Migration {
 
         heading("power-cut");
         Host lost = primaryAmong(converted);
-        lost.cutPower();
-        lifecycle.checks.checkAcknowledgedRows();
-        lost.boot();
+        cutPowerAndRewind(lost);
+
+        heading("reinit");
+        Maintenance.reinitialize(lifecycle, lost);
+        check();
+
+        heading("passwords");
+        for (String role : List.of("superuser", "rewind")) {
+            assertThat(lost.runRecorded("regentctl rotate-password %s --force", role))
+                    .contains("with the new password");
+        }
         check();
 
         heading("lost-wal");
@@ -76,9 +89,9 @@ final class Migration {
         heading("replacement");
         lost.close();
         cluster().hosts().remove(lost);
-        List<Host> replacement = lifecycle.lab.newHosts(lost.site(), 1);
+        Host replacement = lifecycle.lab.newHosts(lost.site(), 1).getFirst();
         cluster().primary().awaitKeyExpiry(lost.toString());
-        cluster().join(replacement, lifecycle.regentctl("member replace %s --force", lost));
+        joinWithoutPgBackRest(replacement, lifecycle.regentctl("member replace %s --force", lost));
         check();
 
         leave(primaryAmong(converted));
@@ -101,6 +114,31 @@ final class Migration {
         String findings = host.run("regentctl doctor").output();
         lifecycle.lab.transcript().output(findings);
         assertThat(findings).as("Debian's unit that runs no agent").doesNotContain("patroni.service");
+        assertThat(findings).doesNotContain("server-silent", "not-examined");
+    }
+
+    /** The primary has WAL that no standby has. It boots without the package that its service came from. */
+    private void cutPowerAndRewind(Host primary) {
+        String age = "stat -c %%y %s/PG_VERSION".formatted(primary.query("SHOW data_directory"));
+        String before = primary.run(age).orFail();
+        primary.runRecorded(
+                "kill -STOP %s", primary.query("SELECT string_agg(pid::text, ' ') FROM pg_stat_replication"));
+        primary.runSqlRecorded("postgres", "SET synchronous_commit = local; CREATE TABLE stray ()");
+        primary.cutPower();
+        lifecycle.checks.checkAcknowledgedRows();
+        primary.boot();
+        Repairs.awaitLogLine(primary, "running pg_rewind");
+        check();
+        assertThat(primary.run(age).orFail()).as("the member was not cloned").isEqualTo(before);
+    }
+
+    /** {@code join} must notice that the host could not archive WAL. */
+    private void joinWithoutPgBackRest(Host host, String printed) {
+        host.runRecorded("mv /usr/bin/pgbackrest /root");
+        assertThat(host.runRecorded("%s --yes", Cluster.joinCommands(printed).getFirst()))
+                .containsPattern("could not archive WAL as the primary: .*pgbackrest");
+        host.runRecorded("mv /root/pgbackrest /usr/bin");
+        cluster().hosts().add(host);
     }
 
     private void leave(Host primary) {

@@ -59,6 +59,11 @@ final class Repairs {
 
     private static void startAndAwaitLogLine(Host host, String line) {
         host.runRecorded("systemctl start %s", host.service());
+        awaitLogLine(host, line);
+    }
+
+    /** Waits for a line of the agent that runs now. */
+    static void awaitLogLine(Host host, String line) {
         WaitFor.until(
                 "'%s' in the agent log of %s".formatted(line, host),
                 WaitFor.WAIT_LIMIT,

@@ -10,14 +10,17 @@ import io.regent.it.harness.Product;
 import io.regent.it.harness.Rest;
 import io.regent.it.harness.SetupHost;
 import io.regent.it.harness.Shell;
+import io.regent.it.harness.Sql;
 import io.regent.it.harness.TestClusterSettings;
 import io.regent.it.harness.WaitFor;
 import io.regent.it.harness.Writer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -40,6 +43,7 @@ class ConvertIT {
     void a_cluster_is_converted_undone_and_converted_for_good_without_a_restart() throws Exception {
         ProcessCluster cluster = clusters.of(3);
         Node leader = cluster.awaitLeader();
+        useOnlyTheUnixSocket(cluster);
         var postmasters = cluster.nodes().stream().map(Node::postmaster).toList();
         String file = Files.readString(leader.configuration());
         String config = ctl(cluster, "show-config");
@@ -48,6 +52,7 @@ class ConvertIT {
                 var loadBalancer = new LoadBalancer(cluster, leader)) {
             assertThat(ctl(cluster, "convert", "run", "--force"))
                     .contains("synchronous_mode", "check-ssl", "is converted");
+            assertThat(newRoles(leader)).containsExactly("regent", "regent_rewind");
             assertThat(Rest.get(healthCheck).status()).isEqualTo(200);
             // The first TLS handshake of this JVM can exceed the client's timeout.
             WaitFor.until(
@@ -61,6 +66,7 @@ class ConvertIT {
             assertThat(Rest.post(healthCheck.replace("primary", "reload"), "{}").status())
                     .isEqualTo(202);
             assertThat(leader.configuration()).hasContent(file);
+            assertThat(newRoles(leader)).isEmpty();
             assertThat(ctl(cluster, "show-config")).isEqualTo(config);
             assertThat(ctl(cluster, "convert", "plan")).contains("from etcd3 to the embedded DCS");
 
@@ -68,6 +74,7 @@ class ConvertIT {
             ctl(cluster, "convert", "run", "--force");
             assertThat(ctl(cluster, "convert", "finish", "--force")).contains("no longer needs its former DCS");
             cluster.etcd().kill();
+            assertThat(ctl(cluster, "rotate-password", "superuser", "--force")).contains("with the new password");
             writer.awaitProgress();
             assertThat(cluster.nodes().stream().map(Node::postmaster)).isEqualTo(postmasters);
             assertThat(writer.failures()).isEmpty();
@@ -79,6 +86,38 @@ class ConvertIT {
                         .contains("sslmode=verify-full");
             }
         }
+    }
+
+    /** As in Debian's template, the superuser has no password, and there is no rewind role. */
+    private static void useOnlyTheUnixSocket(ProcessCluster cluster) throws IOException {
+        for (Node node : cluster.nodes()) {
+            Files.writeString(
+                    node.configuration(),
+                    Files.readString(node.configuration())
+                            .replaceFirst("(superuser: \\{username: \\w+),.*", "$1}")
+                            .replaceFirst(" +rewind: .*\n", "")
+                            .replace("\npostgresql:\n", "\npostgresql:\n  use_unix_socket: true\n"));
+        }
+        ctl(cluster, "reload", cluster.scope(), "--force");
+        awaitInPlan(cluster, "Put these lines first, and reload:\n    local all regent scram-sha-256");
+        ctl(
+                cluster,
+                "edit-config",
+                "--force",
+                "--set",
+                "postgresql.pg_hba=['local all all trust', 'host all all 127.0.0.1/32 md5', 'host replication all 127.0.0.1/32 md5']");
+        awaitInPlan(cluster, "the new superuser regent");
+    }
+
+    private static void awaitInPlan(ProcessCluster cluster, String text) {
+        WaitFor.until(
+                text + " in the plan",
+                WaitFor.WAIT_LIMIT,
+                () -> cluster.ctl("convert", "plan").output().contains(text));
+    }
+
+    private static List<String> newRoles(Node primary) throws SQLException {
+        return Sql.query(primary, "SELECT rolname FROM pg_roles WHERE rolname ~ '^regent' ORDER BY 1");
     }
 
     /** The leader loses power as soon as its files show the setting, which is in the step {@code certificates} or {@code dcs}. */

@@ -62,6 +62,13 @@ public record AgentRoles(Authentication authentication) {
         });
     }
 
+    /** Creates or alters the rewind role, which must be configured. */
+    void createOrAlterRewindRole(SqlSession sqlSession) throws SQLException {
+        SecretStatements.run(sqlSession, statement -> {
+            setUpRewindRole(statement, authentication.rewind().orElseThrow());
+        });
+    }
+
     /** Grants CONNECT on the database to the replication and rewind roles if they lack it, as when it is revoked from PUBLIC. */
     void grantConnect(SqlSession sqlSession, String database) throws SQLException {
         List<String> roles = Stream.of(authentication.replication(), authentication.rewindRole())

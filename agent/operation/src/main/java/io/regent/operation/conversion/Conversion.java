@@ -14,6 +14,7 @@ import io.regent.operation.model.Move;
 import io.regent.operation.model.Operation;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -77,9 +78,12 @@ public final class Conversion implements Operation<ConversionRecord> {
     private static Stream<ConvertedHost> performers(ConversionStage stage, ConversionRecord state, Facts facts) {
         Stream<ConvertedHost> hosts = state.remainingHosts(facts.cluster()).stream();
         return switch (stage) {
-            case DEFAULTS -> Stream.empty();
+            case HBA, DEFAULTS -> Stream.empty();
             case AUTHORITY, MOVE -> hosts.limit(1);
-            case KEYS, TRUST, SERVE, REQUIRE, VOTERS, REPOSITORY, BACKUPS, FINISH -> hosts;
+            // The standbys wait for what the primary does.
+            case ROLES ->
+                hosts.sorted(Comparator.comparing(host -> !facts.cluster().isLedBy(host.name())));
+            case KEYS, TRUST, SERVE, REQUIRE, LOGINS, VOTERS, REPOSITORY, BACKUPS, FINISH -> hosts;
         };
     }
 

@@ -4,6 +4,7 @@ import static io.regent.operation.conversion.ConversionStep.BACKUPS;
 import static io.regent.operation.conversion.ConversionStep.CERTIFICATES;
 import static io.regent.operation.conversion.ConversionStep.DCS;
 import static io.regent.operation.conversion.ConversionStep.DEFAULTS;
+import static io.regent.operation.conversion.ConversionStep.ROLES;
 
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
@@ -147,6 +148,7 @@ public final class ConversionPlan {
             case CERTIFICATES, DEFAULTS -> List.of();
             case DCS ->
                 wouldLoseFailover() ? List.of(twoHostsNote() + ". To move all the same, use --only dcs") : List.of();
+            case ROLES -> roles().obstacles();
             case BACKUPS -> backups().obstacles();
         };
     }
@@ -154,6 +156,7 @@ public final class ConversionPlan {
     private boolean lacks(ConversionStep step) {
         return switch (step) {
             case CERTIFICATES -> !all(report -> report.security().managedCertificates());
+            case ROLES -> roles().isNeeded();
             case DCS -> !all(report -> DcsSide.ofSection(report.dcs()) == DcsSide.EMBEDDED);
             case DEFAULTS ->
                 !open.has(ConversionStage.DEFAULTS)
@@ -192,6 +195,14 @@ public final class ConversionPlan {
                 : List.of();
     }
 
+    private RolesChange roles() {
+        return new RolesChange(reports, isStandbyCluster());
+    }
+
+    private boolean changesFiles() {
+        return makes(CERTIFICATES) || makes(ROLES) || makes(DCS);
+    }
+
     private BackupsChange backups() {
         return new BackupsChange(reports, isStandbyCluster());
     }
@@ -222,7 +233,7 @@ public final class ConversionPlan {
         reports.forEach((member, report) -> {
             HostReport.Obstacles found = report.obstacles();
             Stream.of(
-                            makes(CERTIFICATES) || makes(DCS) ? found.files() : List.<String>of(),
+                            changesFiles() ? found.files() : List.<String>of(),
                             makes(CERTIFICATES) && request.replaceApiCertificates()
                                     ? found.apiCertificate()
                                     : List.<String>of(),
@@ -240,8 +251,11 @@ public final class ConversionPlan {
                 obstacles.add("Set restapi.authentication on all members or on none, and restapi.certfile too");
             }
         }
-        if (makes(DCS) && lacks(CERTIFICATES) && !makes(CERTIFICATES)) {
-            obstacles.add("The embedded DCS needs the managed certificates. Add --only certificates");
+        if (changesFiles() && lacks(CERTIFICATES) && !makes(CERTIFICATES)) {
+            obstacles.add("The steps roles and dcs need the managed certificates. Add --only certificates");
+        }
+        if (makes(ROLES)) {
+            obstacles.addAll(roles().obstacles());
         }
         if (makes(DEFAULTS)) {
             obstacles.addAll(ConfigReview.of(config(), defaults().applied()).faults());
@@ -274,7 +288,7 @@ public final class ConversionPlan {
         var hosts = new ArrayList<ConvertedHost>();
         reports.forEach((name, report) -> {
             HostReport.Security has = report.security();
-            ConvertedHost host = open.host(name)
+            ConvertedHost known = open.host(name)
                     .filter(_ -> !makes(CERTIFICATES))
                     .orElseGet(() -> new ConvertedHost(
                             name,
@@ -284,9 +298,16 @@ public final class ConversionPlan {
                             !has.serverCertificate(),
                             !has.apiLogin(),
                             verifiesMembers(),
+                            List.of(),
+                            List.of(),
                             Optional.empty(),
                             Optional.empty(),
                             Map.of()));
+            ConvertedHost host = makes(ROLES)
+                    ? known.withNewRoles(
+                            report.roles().missing().keySet().stream().sorted().toList(),
+                            report.roles().hbaLines())
+                    : known;
             // Members on one host report the same free ports.
             hosts.add(report.freeRaftAddresses().stream()
                     .filter(address -> makes(DCS) && taken.add(address))
@@ -306,6 +327,9 @@ public final class ConversionPlan {
                     .append('\n');
             details(step).forEach(line -> text.append("  ").append(line).append('\n'));
         }
+        if (changesFiles() && any(HostReport::usesDebianScripts)) {
+            text.append("finish:\n  pg_basebackup and initdb replace the scripts of Debian's package patroni\n");
+        }
         return text.toString();
     }
 
@@ -315,6 +339,7 @@ public final class ConversionPlan {
         }
         return switch (step) {
             case CERTIFICATES -> certificateDetails();
+            case ROLES -> roles().description();
             case DCS -> dcsDetails();
             case DEFAULTS -> defaults().description();
             case BACKUPS -> backups().obstacles().isEmpty() ? backups().description() : List.of();

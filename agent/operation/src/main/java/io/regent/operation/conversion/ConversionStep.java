@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 /** What the operator can choose, in the order of a conversion. The defaults follow the DCS, so that it moves under the longer lease. */
 public enum ConversionStep {
     CERTIFICATES,
+    ROLES,
     DCS,
     DEFAULTS,
     BACKUPS;
@@ -31,6 +32,7 @@ public enum ConversionStep {
     List<ConversionStage> stages() {
         return switch (this) {
             case CERTIFICATES -> List.of(KEYS, AUTHORITY, TRUST, SERVE, REQUIRE);
+            case ROLES -> List.of(ConversionStage.HBA, ConversionStage.ROLES, ConversionStage.LOGINS);
             case DCS -> List.of(VOTERS, MOVE);
             case DEFAULTS -> List.of(ConversionStage.DEFAULTS);
             case BACKUPS -> List.of(ConversionStage.REPOSITORY, ConversionStage.BACKUPS);

@@ -1,6 +1,7 @@
 package io.regent.operation.conversion;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -9,6 +10,7 @@ import java.util.Optional;
  * @param dcs the name of its DCS section
  * @param addresses the DNS names and IP addresses for its certificate
  * @param freeRaftAddresses where the embedded DCS could listen, the best first
+ * @param usesDebianScripts whether its file names a script of Debian's package of Patroni
  * @param repository empty unless the operator's own {@code archive_command} pushes to a stanza of pgBackRest
  */
 public record HostReport(
@@ -17,6 +19,8 @@ public record HostReport(
         List<String> addresses,
         List<String> freeRaftAddresses,
         Security security,
+        Roles roles,
+        boolean usesDebianScripts,
         Optional<Repository> repository,
         Obstacles obstacles) {
 
@@ -32,6 +36,18 @@ public record HostReport(
             boolean apiLogin,
             boolean serverCertificate,
             Optional<String> keptSslMode) {}
+
+    /**
+     * The roles that the agents lack.
+     *
+     * @param missing the name of each new role, by its section of {@code postgresql.authentication}
+     * @param hbaLines what {@code pg_hba} lacks for them
+     * @param obstacles why the conversion cannot add them
+     */
+    public record Roles(Map<String, String> missing, List<String> hbaLines, List<String> obstacles) {
+
+        public static final Roles COMPLETE = new Roles(Map.of(), List.of(), List.of());
+    }
 
     /**
      * The operator's backup repository.

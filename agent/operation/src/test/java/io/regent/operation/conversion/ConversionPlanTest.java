@@ -15,6 +15,7 @@ import io.regent.dcs.operation.ConvertedHost;
 import io.regent.dcs.wire.ClusterReader;
 import io.regent.operation.model.Facts;
 import io.regent.operation.model.MemberTaskReply;
+import io.regent.operation.model.Move;
 import io.regent.operation.model.OperationRequest;
 import io.regent.settings.SharedSections;
 import io.regent.transport.json.Json;
@@ -38,6 +39,7 @@ class ConversionPlanTest {
     private final Map<ClusterKey, Versioned<String>> keys = new HashMap<>();
     private final Map<MemberName, MemberTaskReply> reports = new TreeMap<>();
     private Optional<HostReport.Repository> repository = Optional.empty();
+    private HostReport.Roles roles = HostReport.Roles.COMPLETE;
 
     @BeforeEach
     void threeMembers() {
@@ -97,6 +99,47 @@ class ConversionPlanTest {
     }
 
     @Test
+    void new_roles_are_admitted_first_and_an_abort_keeps_what_the_operator_has_added_to_pg_hba() {
+        roles = new HostReport.Roles(Map.of("superuser", "regent"), List.of("local all regent md5"), List.of());
+        threeMembers();
+        assertThat(plan(false).text()).contains("the new superuser regent", "local all regent md5");
+        ConversionRecord record = plan(false).record();
+
+        assertThat(record.applied(ConversionStage.HBA, hba("local all all peer")))
+                .isEqualTo(hba("local all regent md5", "local all all peer"));
+        assertThat(record.undone(ConversionStage.HBA, hba("added", "local all regent md5", "local all all peer")))
+                .isEqualTo(hba("added", "local all all peer"));
+    }
+
+    @Test
+    void roles_are_left_out_if_the_members_differ_or_one_has_an_obstacle() {
+        roles = new HostReport.Roles(Map.of("rewind", "regent_rewind"), List.of(), List.of("the role exists"));
+        member("pg-2", PLAIN);
+        assertThat(plan(false).text()).contains("roles: left out\n  The members differ");
+
+        threeMembers();
+        assertThat(plan(false).steps()).doesNotContain(ConversionStep.ROLES);
+        assertThatThrownBy(plan(false, "roles")::requireNoObstacle)
+                .hasMessageContainingAll("pg-1: the role exists", "Add --only certificates");
+    }
+
+    @Test
+    void the_leader_creates_the_roles_before_a_standby_waits_for_them() {
+        keys.put(ClusterKey.LEADER, new Versioned<>("pg-3", 1));
+        ConversionRecord state = ConversionRecord.NONE
+                .planning(List.of(ConversionStage.ROLES), plan(false).record().hosts(), List.of())
+                .withNextStage();
+
+        assertThat(new Conversion().next(state, facts()))
+                .isInstanceOfSatisfying(
+                        Move.Post.class, post -> assertThat(post.member()).hasToString("pg-3"));
+    }
+
+    private static DynamicConfig hba(String... lines) {
+        return new DynamicConfig(Map.of("postgresql", Map.of("pg_hba", List.of(lines))));
+    }
+
+    @Test
     void members_on_one_host_get_different_ports() {
         assertThat(plan(false).record().hosts())
                 .extracting(host -> host.raftAddress().orElseThrow())
@@ -146,15 +189,19 @@ class ConversionPlanTest {
                 List.of("h"),
                 List.of("h:2222", "h:2223", "h:2224"),
                 security,
+                roles,
+                false,
                 repository,
                 new HostReport.Obstacles(List.of(), List.of(), List.of()));
         reports.put(new MemberName(name), new MemberTaskReply.Done(JsonBinding.toMap(report)));
     }
 
+    private Facts facts() {
+        return new Facts("demo", ClusterReader.read(keys, 1), Instant.EPOCH, Duration.ZERO);
+    }
+
     private ConversionPlan plan(boolean resetExplicit, String... only) {
         return ConversionPlan.of(
-                new Facts("demo", ClusterReader.read(keys, 1), Instant.EPOCH, Duration.ZERO),
-                new OperationRequest.StartConversion(List.of(only), resetExplicit, false),
-                () -> reports);
+                facts(), new OperationRequest.StartConversion(List.of(only), resetExplicit, false), () -> reports);
     }
 }

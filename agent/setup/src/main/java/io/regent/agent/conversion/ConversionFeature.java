@@ -78,9 +78,14 @@ public final class ConversionFeature implements Feature {
             return new TaskAnswer.Refused("it is busy with an earlier request");
         }
         try {
-            return ticket.equals(Conversion.EXAMINE) ? new TaskAnswer.Done(host.examine()) : perform(ticket);
+            if (!(components.dcs().read() instanceof ReadAnswer.Seen(Cluster cluster))) {
+                return new TaskAnswer.Refused("it cannot read the DCS");
+            }
+            return ticket.equals(Conversion.EXAMINE)
+                    ? new TaskAnswer.Done(host.examine(cluster))
+                    : perform(ticket, cluster);
         } catch (IOException | PkiFailure | InvalidSettings | InvalidDcsSettings | InvalidTls e) {
-            if (Sessions.isQueryFailure(e)) {
+            if (e instanceof ConversionHost.Pending || Sessions.isQueryFailure(e)) {
                 // After a power cut, the agent answers before PostgreSQL does.
                 components.clocks().monotonic().park(RETRY_INTERVAL);
                 return new TaskAnswer.Refused(ErrorText.of(e));
@@ -94,10 +99,7 @@ public final class ConversionFeature implements Feature {
         }
     }
 
-    private TaskAnswer perform(String task) throws IOException, InterruptedException {
-        if (!(components.dcs().read() instanceof ReadAnswer.Seen(Cluster cluster))) {
-            return new TaskAnswer.Refused("it cannot read the DCS");
-        }
+    private TaskAnswer perform(String task, Cluster cluster) throws IOException, InterruptedException {
         ConversionRecord state = ConversionRecord.in(cluster);
         if (!asksFor(task, cluster) || state.stage().isEmpty()) {
             return new TaskAnswer.Refused("the conversion in the DCS is not at that stage");
@@ -106,7 +108,7 @@ public final class ConversionFeature implements Feature {
         return switch (stage) {
             case AUTHORITY -> changeAuthority(state, cluster);
             case MOVE -> move(state.has(stage) ? DcsSide.EMBEDDED : DcsSide.EXTERNAL, task);
-            case KEYS, TRUST, SERVE, REQUIRE, VOTERS, DEFAULTS, REPOSITORY, BACKUPS, FINISH ->
+            case KEYS, TRUST, SERVE, REQUIRE, HBA, ROLES, LOGINS, VOTERS, DEFAULTS, REPOSITORY, BACKUPS, FINISH ->
                 new TaskAnswer.Done(host.perform(stage, state, cluster));
         };
     }

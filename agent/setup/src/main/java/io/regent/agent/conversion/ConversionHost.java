@@ -11,8 +11,17 @@ import java.io.IOException;
 /** What a conversion does with a member's files and services. The simulation replaces it. One thread calls it at a time. */
 public interface ConversionHost {
 
+    /** The stage needs something that another member does. Repeat it later. */
+    final class Pending extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        Pending(String reason) {
+            super(reason);
+        }
+    }
+
     /** Changes nothing. */
-    HostReport examine() throws IOException, InterruptedException;
+    HostReport examine(Cluster cluster) throws IOException, InterruptedException;
 
     /** Makes or undoes a stage on this host. It is safe to repeat, and both durable and in effect when it returns. */
     StageResult perform(ConversionStage stage, ConversionRecord state, Cluster cluster)

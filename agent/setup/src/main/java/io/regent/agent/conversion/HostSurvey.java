@@ -2,6 +2,7 @@ package io.regent.agent.conversion;
 
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.agent.configuration.ServerConfiguration;
+import io.regent.dcs.Cluster;
 import io.regent.dcs.DcsBackends;
 import io.regent.dcs.DcsSide;
 import io.regent.dcs.HostPort;
@@ -29,7 +30,7 @@ record HostSurvey(LiveSettings settings) {
     private static final int RAFT_PORTS_OFFERED = 10;
     private static final int RAFT_PORTS_TRIED = 100;
 
-    HostReport report(Optional<HostReport.Repository> repository) throws IOException {
+    HostReport report(Cluster cluster, Optional<HostReport.Repository> repository) throws IOException {
         AgentSettings file = settings.file();
         ServerEncryption server = ServerEncryption.of(ServerConfiguration.of(settings));
         List<String> raftAddresses = freeRaftAddresses();
@@ -51,6 +52,9 @@ record HostSurvey(LiveSettings settings) {
                         file.restapi().authentication().isPresent(),
                         server.hasOwnCertificate(),
                         keptSslMode(server)),
+                new NewRoles(settings).survey(server, cluster),
+                !PatroniPackage.withoutScripts(new MemberFiles(settings).ownDocument())
+                        .isEmpty(),
                 repository,
                 new HostReport.Obstacles(fileObstacles(), apiCertificateObstacles(), dcsObstacles(raftAddresses)));
     }

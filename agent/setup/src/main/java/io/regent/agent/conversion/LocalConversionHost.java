@@ -19,6 +19,7 @@ import io.regent.operation.conversion.StageResult;
 import io.regent.pki.PkiDirectory;
 import io.regent.pki.PkiState;
 import io.regent.pki.RunningHosts;
+import io.regent.postgres.LoginRole;
 import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.sql.ServerEncryption;
 import io.regent.restapi.RestApiSettings;
@@ -46,8 +47,8 @@ public record LocalConversionHost(LiveSettings settings, Runnable reload, Machin
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     @Override
-    public HostReport examine() throws IOException, InterruptedException {
-        return new HostSurvey(settings).report(new StanzaTakeover(settings, clock).survey());
+    public HostReport examine(Cluster cluster) throws IOException, InterruptedException {
+        return new HostSurvey(settings).report(cluster, new StanzaTakeover(settings, clock).survey());
     }
 
     @Override
@@ -65,6 +66,9 @@ public record LocalConversionHost(LiveSettings settings, Runnable reload, Machin
         if (stage == ConversionStage.REPOSITORY || stage == ConversionStage.BACKUPS) {
             return takeOverBackups(stage, state, cluster);
         }
+        if (stage == ConversionStage.ROLES) {
+            return changeRoles(state);
+        }
         var overrides = new Overrides(state, settings.file());
         if (stage == ConversionStage.KEYS) {
             return state.has(stage) ? createKey() : deleteKey();
@@ -78,6 +82,9 @@ public record LocalConversionHost(LiveSettings settings, Runnable reload, Machin
         Map<String, Object> document = overrides.document();
         if (stage == ConversionStage.FINISH && document.isEmpty()) {
             return StageResult.DONE;
+        }
+        if (stage == ConversionStage.FINISH) {
+            document = overrides.finished(files().ownDocument());
         }
         apply(Optional.of(document).filter(given -> !given.isEmpty()).map(Yaml::write));
         if (stage == ConversionStage.SERVE
@@ -94,6 +101,16 @@ public record LocalConversionHost(LiveSettings settings, Runnable reload, Machin
                                 .map(command -> "Run as root on %s: %s"
                                         .formatted(settings.file().name(), command))
                         : Optional.empty());
+    }
+
+    private StageResult changeRoles(ConversionRecord state) throws IOException {
+        List<LoginRole> roles = NewRoles.of(state.host(settings.file().name()).orElseThrow());
+        if (state.has(ConversionStage.ROLES)) {
+            new NewRoles(settings).create(roles);
+        } else {
+            new NewRoles(settings).drop(roles);
+        }
+        return StageResult.DONE;
     }
 
     /** An abort must not depend on the repository, so a failure there is only noted. */

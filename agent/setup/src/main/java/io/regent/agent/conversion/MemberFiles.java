@@ -4,6 +4,7 @@ import io.regent.agent.configuration.LiveSettings;
 import io.regent.postgres.directory.AtomicFile;
 import io.regent.postgres.os.DurableFile;
 import io.regent.postgres.os.ShellWords;
+import io.regent.settings.AgentUnit;
 import io.regent.settings.ConversionDirectory;
 import io.regent.settings.RawConfiguration;
 import io.regent.settings.yaml.Yaml;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -66,8 +68,27 @@ record MemberFiles(LiveSettings settings) {
         return overrides().filter(text -> text.endsWith(FINISHED)).isPresent();
     }
 
-    /** Writes the member's file with the overrides. Returns the command that puts it in place, if that needs root. */
+    /** The operator's file without the overrides, so that a repeated stage finds the same in it. */
+    Map<String, Object> ownDocument() {
+        return settings.source()
+                .filter(Files::isRegularFile)
+                .map(file -> RawConfiguration.ofFile(file).document())
+                .orElse(Map.of());
+    }
+
+    /** Writes the member's file with the overrides. Returns the command for what needs root. */
     Optional<String> finish() throws IOException {
+        var commands = new ArrayList<String>();
+        Optional<AgentUnit> unit = AgentUnit.withFile(AgentUnit.ofThisHost(), source());
+        if (unit.isPresent()) {
+            PatroniPackage.unitCommand(Path.of("/"), unit.get().name()).ifPresent(commands::add);
+        }
+        putInPlace().ifPresent(commands::add);
+        return Optional.of(String.join(" && ", commands)).filter(line -> !line.isEmpty());
+    }
+
+    /** Returns the command that puts the file in place, if that needs root. */
+    private Optional<String> putInPlace() throws IOException {
         Path file = directory().file();
         boolean isLinked = Files.exists(file) && Files.isSameFile(source(), file);
         write(

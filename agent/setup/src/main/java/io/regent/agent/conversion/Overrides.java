@@ -1,11 +1,13 @@
 package io.regent.agent.conversion;
 
 import static io.regent.dcs.operation.ConversionStage.FINISH;
+import static io.regent.dcs.operation.ConversionStage.LOGINS;
 import static io.regent.dcs.operation.ConversionStage.REQUIRE;
 import static io.regent.dcs.operation.ConversionStage.SERVE;
 import static io.regent.dcs.operation.ConversionStage.TRUST;
 import static io.regent.dcs.operation.ConversionStage.VOTERS;
 
+import io.regent.agent.adoption.Adoption;
 import io.regent.dcs.DcsSide;
 import io.regent.dcs.HostPort;
 import io.regent.dcs.operation.ConversionRecord;
@@ -68,6 +70,9 @@ final class Overrides {
             set("postgresql.parameters.ssl_cert_file", pki.certificate());
             set("postgresql.parameters.ssl_key_file", pki.key());
         }
+        if (state.has(LOGINS)) {
+            NewRoles.of(host).forEach(this::useNewRole);
+        }
         if (state.has(REQUIRE) && host.verifiesMembers()) {
             verifyMembers();
         }
@@ -77,10 +82,27 @@ final class Overrides {
         return document;
     }
 
+    /** Adds to {@link #document} what only the stage {@code FINISH} changes in the operator's own file. */
+    Map<String, Object> finished(Map<String, Object> own) {
+        PatroniPackage.withoutScripts(own).forEach((path, value) -> set(path, value.orElse(null)));
+        return document;
+    }
+
+    private void useNewRole(LoginRole role) {
+        String section = "postgresql.authentication.%s.".formatted(role.word());
+        set(section + "username", Adoption.defaultUser(role));
+        set(section + "password_file", NewRoles.passwordFile(directory, role));
+        set(section + "next_password_file", NewRoles.nextPasswordFile(directory, role));
+        NewRoles.options(file.postgresql().authentication(), role).forEach((name, value) -> set(section + name, value));
+    }
+
     /** All servers present their certificates before any member verifies them. */
     private void verifyMembers() {
         for (LoginRole role : LoginRole.values()) {
-            if (file.postgresql().authentication().of(role).isPresent()) {
+            // While a new role is undone, the settings in effect still have it.
+            if ((role == LoginRole.REWIND && NewRoles.of(host).contains(role))
+                    ? state.has(LOGINS)
+                    : file.postgresql().authentication().of(role).isPresent()) {
                 set("postgresql.authentication.%s.sslmode".formatted(role.word()), "verify-full");
                 set("postgresql.authentication.%s.sslrootcert".formatted(role.word()), pki.caBundle());
             }
@@ -154,9 +176,12 @@ final class Overrides {
         }
     }
 
-    @SuppressWarnings("NullAway") // a null is a value here
     private void set(String setting, @Nullable Object value) {
-        document = Maps.with(
-                document, List.of(setting.split("\\.", -1)), value instanceof Path ? value.toString() : value);
+        set(List.of(setting.split("\\.", -1)), value);
+    }
+
+    @SuppressWarnings("NullAway") // a null is a value here
+    private void set(List<String> path, @Nullable Object value) {
+        document = Maps.with(document, path, value instanceof Path ? value.toString() : value);
     }
 }

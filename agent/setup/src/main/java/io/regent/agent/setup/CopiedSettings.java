@@ -35,7 +35,7 @@ record CopiedSettings(Map<String, Object> values) {
         // An adoption admits its own roles over TCP too.
         boolean hasOwnRoles = !file.postgresql()
                 .authentication()
-                .superuser()
+                .replication()
                 .username()
                 .orElse("")
                 .startsWith(InitialCluster.AGENT_USER);

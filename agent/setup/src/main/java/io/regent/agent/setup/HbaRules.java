@@ -81,17 +81,31 @@ final class HbaRules {
         return List.copyOf(missing);
     }
 
+    /** The line that pg_hba lacks for the user to log in with a password on the Unix socket. It must be put before the existing lines. */
+    static Optional<String> missingLocalLine(List<String> lines, String user) {
+        boolean admits = rulesFor(lines, ALL, HbaLine.user(user))
+                .filter(rule -> rule.type().equals("local"))
+                .findFirst()
+                .filter(rule -> rule.hasMethod(METHOD) || rule.hasMethod("md5"))
+                .isPresent();
+        return admits ? Optional.empty() : Optional.of(String.join(" ", "local", ALL, HbaLine.user(user), METHOD));
+    }
+
+    private static Stream<HbaLine> rulesFor(List<String> lines, String database, String user) {
+        return lines.stream()
+                .flatMap(line -> HbaLine.parse(line).stream())
+                .filter(rule -> rule.databases().equals(List.of(database)))
+                .filter(rule ->
+                        rule.users().equals(List.of(ALL)) || rule.users().contains(user));
+    }
+
     /**
      * Whether the lines let the user log in with a password from this address. The first matching line decides. Lines
      * with a host name or {@code samenet} are ignored, because their meaning differs between members.
      */
     private static boolean admits(List<String> lines, String database, String user, String address) {
-        return lines.stream()
-                .flatMap(line -> HbaLine.parse(line).stream())
+        return rulesFor(lines, database, user)
                 .filter(rule -> rule.rest().size() >= 2 && rule.type().matches("host(ssl)?"))
-                .filter(rule -> rule.databases().equals(List.of(database)))
-                .filter(rule ->
-                        rule.users().equals(List.of(ALL)) || rule.users().contains(user))
                 .map(HbaLine::rest)
                 .filter(rest -> (rest.getFirst().contains("/")
                                 || rest.getFirst().equals(ALL))

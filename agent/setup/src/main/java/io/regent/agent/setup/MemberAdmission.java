@@ -7,6 +7,7 @@ import io.regent.dcs.DocumentPatch;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Member;
 import io.regent.dcs.Versioned;
+import io.regent.postgres.LoginRole;
 import io.regent.postgres.error.ErrorText;
 import io.regent.settings.AgentSettings;
 import io.regent.settings.PoolerHba;
@@ -15,8 +16,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -77,8 +80,30 @@ public final class MemberAdmission {
         }
     }
 
+    /**
+     * The lines that these rules lack for new roles of the agents. They must be put first.
+     *
+     * @param users by {@link LoginRole#word}
+     */
+    public static List<String> linesForNewRoles(List<String> rules, Map<String, String> users, Cluster cluster)
+            throws UnknownHostException {
+        var lines = new LinkedHashSet<String>();
+        String section = LoginRole.SUPERUSER.word();
+        Optional.ofNullable(users.get(section)).ifPresent(superuser -> {
+            HbaRules.missingLocalLine(rules, superuser).ifPresent(lines::add);
+            lines.addAll(HbaRules.missingLines(rules, Map.of(section, superuser), List.of("127.0.0.1", "::1")));
+        });
+        lines.addAll(HbaRules.missingLines(rules, users, memberAddresses(cluster)));
+        return List.copyOf(lines);
+    }
+
     private static List<String> withMembers(InetAddress memberAddress, Cluster cluster) throws UnknownHostException {
-        var addresses = new ArrayList<>(List.of(LocalAddress.text(memberAddress)));
+        return Stream.concat(Stream.of(LocalAddress.text(memberAddress)), memberAddresses(cluster).stream())
+                .toList();
+    }
+
+    private static List<String> memberAddresses(Cluster cluster) throws UnknownHostException {
+        var addresses = new ArrayList<String>();
         for (Member member : cluster.members()) {
             if (member.address().isPresent()) {
                 addresses.add(LocalAddress.text(

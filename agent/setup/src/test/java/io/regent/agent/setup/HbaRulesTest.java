@@ -9,6 +9,14 @@ import org.junit.jupiter.api.Test;
 
 class HbaRulesTest {
 
+    @Test
+    void a_role_gets_a_local_line_unless_the_first_that_matches_asks_for_its_password() {
+        assertThat(HbaRules.missingLocalLine(List.of("local all all peer", "local all regent md5"), "regent"))
+                .contains("local all regent scram-sha-256");
+        assertThat(HbaRules.missingLocalLine(List.of("local all postgres peer", "local all all md5"), "regent"))
+                .isEmpty();
+    }
+
     private static final Map<String, String> USERS = Map.of("superuser", "the boss", "replication", "replicator");
     private static final List<String> INITIAL = HbaRules.initial("10.0.0.0/24", List.of("10.0.0.0/24"), "postgres");
 

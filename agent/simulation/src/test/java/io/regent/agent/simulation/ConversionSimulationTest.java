@@ -3,9 +3,14 @@ package io.regent.agent.simulation;
 import static io.regent.dcs.DcsSide.EMBEDDED;
 import static io.regent.dcs.DcsSide.EXTERNAL;
 import static io.regent.dcs.operation.ConversionStage.AUTHORITY;
+import static io.regent.dcs.operation.ConversionStage.BACKUPS;
 import static io.regent.dcs.operation.ConversionStage.DEFAULTS;
+import static io.regent.dcs.operation.ConversionStage.HBA;
 import static io.regent.dcs.operation.ConversionStage.KEYS;
+import static io.regent.dcs.operation.ConversionStage.LOGINS;
+import static io.regent.dcs.operation.ConversionStage.REPOSITORY;
 import static io.regent.dcs.operation.ConversionStage.REQUIRE;
+import static io.regent.dcs.operation.ConversionStage.ROLES;
 import static io.regent.dcs.operation.ConversionStage.SERVE;
 import static io.regent.dcs.operation.ConversionStage.TRUST;
 import static io.regent.dcs.operation.ConversionStage.VOTERS;
@@ -180,7 +185,19 @@ class ConversionSimulationTest {
     /** The stages before and after the move, on the way there and on the way back. */
     static Stream<Arguments> stages() {
         return Stream.of(Phase.CONVERTING, Phase.REVERTING)
-                .flatMap(phase -> Stream.of(KEYS, AUTHORITY, TRUST, SERVE, REQUIRE, VOTERS, DEFAULTS)
+                .flatMap(phase -> Stream.of(
+                                KEYS,
+                                AUTHORITY,
+                                TRUST,
+                                SERVE,
+                                REQUIRE,
+                                HBA,
+                                ROLES,
+                                LOGINS,
+                                VOTERS,
+                                DEFAULTS,
+                                REPOSITORY,
+                                BACKUPS)
                         .map(stage -> Arguments.of(phase, stage)));
     }
 
@@ -190,7 +207,7 @@ class ConversionSimulationTest {
     void a_power_cut_in_any_stage_leaves_a_cluster_that_fails_over_and_resumes(Phase phase, ConversionStage cutAt) {
         try (var stage = stage(1, Oracle.safety())) {
             World world = stage.world();
-            world.conversions().withoutCertificates();
+            world.conversions().needEveryStep();
             DynamicConfig before = world.cluster().config().orElseThrow().value();
             var operator = new OperatorTerminal(world, "operator");
             begin(stage, operator, new OperationRequest.StartConversion(List.of(), false, false), phase);

@@ -47,6 +47,8 @@ public record ConversionRecord(
     public static final ConversionRecord NONE = new ConversionRecord(
             "", "", List.of(), List.of(), List.of(), List.of(), List.of(), "", "", Optional.empty(), Map.of());
 
+    private static final List<String> PG_HBA = List.of("postgresql", "pg_hba");
+
     public enum Phase {
         CONVERTING,
         /** The chosen steps are done. The operator can choose more, finish, or abort. */
@@ -120,12 +122,36 @@ public record ConversionRecord(
 
     /** The configuration with the changes of a stage. */
     public DynamicConfig applied(ConversionStage stage, DynamicConfig config) {
-        return Change.applied(changesOf(stage), config);
+        return stage == ConversionStage.HBA
+                ? withFirstHbaLines(newHbaLines(), config)
+                : Change.applied(changesOf(stage), config);
     }
 
     /** The configuration with the values that the changes of a stage have replaced. */
     public DynamicConfig undone(ConversionStage stage, DynamicConfig config) {
-        return Change.with(changesOf(stage), Change::before, config);
+        return stage == ConversionStage.HBA
+                ? withFirstHbaLines(List.of(), config)
+                : Change.with(changesOf(stage), Change::before, config);
+    }
+
+    private List<String> newHbaLines() {
+        return hosts.stream()
+                .flatMap(host -> host.hbaLines().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Puts these lines in the place of the conversion's. Unlike a {@link Change} of the whole list, this keeps what the operator edits meanwhile. */
+    private DynamicConfig withFirstHbaLines(List<String> first, DynamicConfig config) {
+        if (!(config.valueAt(PG_HBA).orElse(null) instanceof List<?> lines)) {
+            return config;
+        }
+        List<String> own = newHbaLines();
+        return new DynamicConfig(DocumentPatch.set(
+                config.document(),
+                PG_HBA,
+                Stream.concat(first.stream(), lines.stream().filter(line -> !own.contains(line)))
+                        .toList()));
     }
 
     private List<Change> changesOf(ConversionStage stage) {

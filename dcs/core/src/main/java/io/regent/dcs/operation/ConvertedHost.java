@@ -17,6 +17,8 @@ import java.util.Optional;
  * @param getsServerCertificate false if the owner's certificate stays on PostgreSQL
  * @param getsLogin false if its REST API has a login already
  * @param verifiesMembers whether its logins to PostgreSQL get {@code sslmode=verify-full}
+ * @param newRoles the sections of {@code postgresql.authentication} that get a new role, once that step is chosen
+ * @param hbaLines what its {@code pg_hba} lacks for those roles
  * @param key its public key, once it has one
  * @param raftAddress its address in the embedded DCS, once that step is chosen
  */
@@ -29,19 +31,26 @@ public record ConvertedHost(
         boolean getsServerCertificate,
         boolean getsLogin,
         boolean verifiesMembers,
+        List<String> newRoles,
+        List<String> hbaLines,
         Optional<String> key,
         Optional<String> raftAddress,
         @JsonAnySetter @JsonAnyGetter Map<String, Object> unknown) {
 
     public ConvertedHost withKey(String publicKey) {
-        return with(Optional.of(publicKey), raftAddress);
+        return with(newRoles, hbaLines, Optional.of(publicKey), raftAddress);
     }
 
     public ConvertedHost withRaftAddress(String address) {
-        return with(key, Optional.of(address));
+        return with(newRoles, hbaLines, key, Optional.of(address));
     }
 
-    private ConvertedHost with(Optional<String> publicKey, Optional<String> address) {
+    public ConvertedHost withNewRoles(List<String> roles, List<String> lines) {
+        return with(roles, lines, key, raftAddress);
+    }
+
+    private ConvertedHost with(
+            List<String> roles, List<String> lines, Optional<String> publicKey, Optional<String> address) {
         return new ConvertedHost(
                 name,
                 addresses,
@@ -50,6 +59,8 @@ public record ConvertedHost(
                 getsServerCertificate,
                 getsLogin,
                 verifiesMembers,
+                roles,
+                lines,
                 publicKey,
                 address,
                 unknown);

@@ -130,6 +130,8 @@ final class OperationHistories {
                         true,
                         true,
                         true,
+                        List.of("rewind"),
+                        List.of("hostssl all regent_rewind 10.0.0.11/32 scram-sha-256"),
                         Optional.empty(),
                         Optional.empty(),
                         Map.of())

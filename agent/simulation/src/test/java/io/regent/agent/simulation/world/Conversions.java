@@ -18,20 +18,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/** What a conversion changes on the hosts: which DCSs each member's configuration names. Of TLS and pgBackRest, only the keys in the DCS are simulated. */
+/** What a conversion changes on the hosts: which DCSs each member's configuration names. Of TLS, roles and pgBackRest, only the keys in the DCS are simulated. */
 public final class Conversions {
 
     private static final String PUBLIC_KEY =
             "MFkwEwYHKoZIzj0CAQYIKoZIzj0DAQcDQgAE0Oz1U/1j8+Adf/5m6bwRnCDc7PxJdPMh2bWUuGhtY5DturXJaiM5fAa1mKrzXrDNGVUM+S08UNFoy6e+nkE5wA==";
 
+    private static final HostReport.Repository REPOSITORY =
+            new HostReport.Repository(Optional.of("{\"stanza\":\"shop\"}"), List.of());
+
     private final Map<MemberName, List<DcsSide>> configured = new HashMap<>();
     private final Set<DcsSide> down = EnumSet.noneOf(DcsSide.class);
 
-    private boolean hasCertificates = true;
+    private boolean lacksOnlyDcs = true;
 
-    /** Makes the step {@code certificates} necessary. */
-    public void withoutCertificates() {
-        hasCertificates = false;
+    /** Makes the steps {@code certificates}, {@code roles} and {@code backups} necessary. */
+    public void needEveryStep() {
+        lacksOnlyDcs = false;
     }
 
     public List<DcsSide> sidesOf(MemberName member) {
@@ -54,14 +57,18 @@ public final class Conversions {
     ConversionHost host(MemberName member, Function<DcsSide, Dcs> opener) {
         return new ConversionHost() {
             @Override
-            public HostReport examine() {
+            public HostReport examine(Cluster cluster) {
                 return new HostReport(
                         sidesOf(member).getFirst() == DcsSide.EMBEDDED ? DcsSide.EMBEDDED_SECTION : "etcd3",
                         17,
                         List.of(member.value()),
                         List.of(member + ":2222"),
-                        new HostReport.Security(hasCertificates, false, false, false, Optional.empty()),
-                        Optional.empty(),
+                        new HostReport.Security(lacksOnlyDcs, false, false, false, Optional.empty()),
+                        lacksOnlyDcs
+                                ? HostReport.Roles.COMPLETE
+                                : new HostReport.Roles(Map.of("rewind", "regent_rewind"), List.of(), List.of()),
+                        false,
+                        Optional.of(REPOSITORY).filter(_ -> !lacksOnlyDcs),
                         new HostReport.Obstacles(List.of(), List.of(), List.of()));
             }
 

@@ -15,6 +15,7 @@ import io.regent.operation.model.Operation;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -59,11 +60,13 @@ public final class Conversion implements Operation<ConversionRecord> {
         if (!DocumentPatch.isEquivalent(wanted.document(), config.document())) {
             return new Move.Configure<>(wanted.document(), new Move.Save<>(state));
         }
-        return performers(stage, state, facts)
+        List<ConvertedHost> pending = performers(stage, state, facts)
                 .filter(host -> !state.confirmed().contains(host.name()))
-                .findFirst()
-                .map(host -> ask(host, state))
-                .orElseGet(() -> nextStage(state));
+                .toList();
+        // The last confirmation and the next stage share one write.
+        return pending.isEmpty()
+                ? nextStage(state)
+                : ask(pending.getFirst(), state, pending.size() == 1 ? Conversion::nextStage : Move.Save::new);
     }
 
     /** A member that the conversion does not know would be left with the former DCS and without certificates. */
@@ -95,14 +98,14 @@ public final class Conversion implements Operation<ConversionRecord> {
                 .orElse(next));
     }
 
-    private static Move<ConversionRecord> ask(ConvertedHost host, ConversionRecord state) {
+    private static Move<ConversionRecord> ask(
+            ConvertedHost host, ConversionRecord state, Function<ConversionRecord, Move<ConversionRecord>> then) {
         Function<String, Move<ConversionRecord>> waiting = reason ->
                 new Move.Wait<>(host.name() + ": " + reason, state.execution().timeout());
         return new Move.Post<>(
                 host.name(), ROUTE, Map.of("ticket", state.task()), STAGE_TIMEOUT, answer -> switch (MemberTaskReply.of(
                         answer)) {
-                    case MemberTaskReply.Done done ->
-                        new Move.Save<>(confirmed(state, host, done.as(StageResult.class)));
+                    case MemberTaskReply.Done done -> then.apply(confirmed(state, host, done.as(StageResult.class)));
                     case MemberTaskReply.Running _ -> waiting.apply("the stage is not complete");
                     case MemberTaskReply.Refused(String reason) -> waiting.apply(reason);
                     case MemberTaskReply.Unavailable(String reason) -> waiting.apply(reason);

@@ -1,5 +1,6 @@
 package io.regent.agent.simulation;
 
+import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.engine.Chance;
 import io.regent.agent.simulation.fault.FaultSpace;
 import io.regent.agent.simulation.oracle.Oracle;
@@ -23,8 +24,8 @@ record OneHostHistory(DefaultCluster cluster, long seed) {
     static final Duration BOUND = Duration.ofSeconds(15);
     private static final Duration DISK_BOUND = Duration.ofSeconds(30);
 
-    /** An agent that is back within {@code ttl} keeps its lease, and times the other fault anew. */
-    private static final Duration AGENT_RESTART = Duration.ofSeconds(5);
+    /** An agent that is back within that time keeps its lease, and times another fault anew. A failsafe acknowledgement lasts as long. */
+    private static final Duration TTL = Duration.ofSeconds(5);
 
     /** Failsafe mode keeps new agents out of the leader race for 20 s. */
     private static final Duration SETTLING = Duration.ofSeconds(21);
@@ -52,13 +53,9 @@ record OneHostHistory(DefaultCluster cluster, long seed) {
                 world.chronicle().note(host.name(), "FAULT " + fault.description());
                 fault.begin().run();
             }));
-            Duration bound = (faults.stream().anyMatch(FaultSpace.Fault::ofDisk) ? DISK_BOUND : BOUND)
-                    .plus(
-                            faults.size() > 1 && faults.stream().anyMatch(FaultSpace.Fault::killsAgent)
-                                    ? AGENT_RESTART
-                                    : Duration.ZERO);
             var continuedAlone = new AtomicBoolean();
             Duration longest = longestOutage(stage, () -> continuedAlone.compareAndSet(false, leadsAlone(host, world)));
+            Duration bound = bound(faults, world);
             if (longest.compareTo(bound) > 0 && !(faults.size() > 1 && continuedAlone.get())) {
                 stage.complain("O22: writes stopped for longer than %d s".formatted(bound.toSeconds()));
             }
@@ -74,6 +71,14 @@ record OneHostHistory(DefaultCluster cluster, long seed) {
                             stage.complaint().orElse(""));
             return new Result(sound, summary, sound ? "" : stage.story());
         }
+    }
+
+    private static Duration bound(List<FaultSpace.Fault> faults, World world) {
+        Duration usual = faults.stream().anyMatch(FaultSpace.Fault::ofDisk) ? DISK_BOUND : BOUND;
+        boolean restartsAgent = faults.size() > 1 && faults.stream().anyMatch(FaultSpace.Fault::killsAgent);
+        boolean awaitsAcknowledgements =
+                world.rulesFired().keySet().containsAll(List.of(Rule.LEAD_IN_FAILSAFE_MODE, Rule.FAILSAFE_REFUSED));
+        return restartsAgent || awaitsAcknowledgements ? usual.plus(TTL) : usual;
     }
 
     private static List<FaultSpace.Fault> draw(FaultSpace space, Chance chance) {

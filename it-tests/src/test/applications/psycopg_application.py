@@ -26,16 +26,27 @@ def work(pool, thread):
         time.sleep(int(pause) / 1000)
 
 
-for route in routes:
-    name, dsn = route.split("=", 1)
+def open_pool(name, dsn):
+    def check(connection):
+        try:
+            ConnectionPool.check_connection(connection)
+        except psycopg.OperationalError:
+            pool.check()
+            raise
+
     pool = ConnectionPool(
         dsn,
         name=name,
         min_size=int(connections),
         open=True,
-        check=ConnectionPool.check_connection,
+        check=check,
         kwargs={"prepare_threshold": None} if "pgbouncer" in name else {},
     )
+    return pool
+
+
+for route in routes:
+    pool = open_pool(*route.split("=", 1))
     for thread in range(int(threads)):
         threading.Thread(target=work, args=(pool, str(thread))).start()
 sys.stdin.read()

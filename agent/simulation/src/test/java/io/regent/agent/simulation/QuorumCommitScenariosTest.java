@@ -165,7 +165,8 @@ class QuorumCommitScenariosTest {
     @Test
     void the_wait_for_a_standby_that_cannot_reconnect_ends() {
         play(2, DEFAULT, stage -> {
-            block(stage, leader(stage), Trouble.CUT);
+            // With its own port open, the standby would take over.
+            stage.world().nodes().forEach(node -> block(stage, node, Trouble.CUT));
 
             assertThat(stage.runUntil(() -> synchronousStandbys(stage) == 0, Duration.ofSeconds(10)))
                     .as(stage::story)
@@ -173,6 +174,7 @@ class QuorumCommitScenariosTest {
             assertThat(stage.runUntil(() -> synchronousStandbys(stage) == 0, Duration.ofSeconds(6)))
                     .as(stage::story)
                     .isTrue();
+            assertThat(stage.world().rulesFired()).doesNotContainKey(Rule.FAIL_OVER);
         });
     }
 

@@ -16,7 +16,7 @@ import javax.crypto.SecretKeyFactorySpi;
 import javax.crypto.spec.PBEKeySpec;
 
 /**
- * Remembers the latest results of the JDK's PBKDF2. The JDBC driver derives SCRAM's salted password anew at each login, which is half of that login's CPU
+ * Remembers the latest results of the JDK's PBKDF2. The JDBC driver derives SCRAM's salted password again at each login, which is half of that login's CPU
  * time. RFC 5802 lets a client keep it, but the driver has no hook for that, so this is a security provider. The server still verifies each login.
  */
 final class SaltedPasswordCache extends Provider {

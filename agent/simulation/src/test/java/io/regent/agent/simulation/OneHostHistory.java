@@ -24,7 +24,7 @@ record OneHostHistory(DefaultCluster cluster, long seed) {
     static final Duration BOUND = Duration.ofSeconds(15);
     private static final Duration DISK_BOUND = Duration.ofSeconds(30);
 
-    /** An agent that is back within that time keeps its lease, and times another fault anew. A failsafe acknowledgement lasts as long. */
+    /** An agent that is back within that time keeps its lease, and restarts the timer of another fault. A failsafe acknowledgement lasts as long. */
     private static final Duration TTL = Duration.ofSeconds(5);
 
     /** Failsafe mode keeps new agents out of the leader race for 20 s. */

@@ -54,6 +54,7 @@ final class RegentUpdateScenario {
         heading("update");
         updateAgents(primary, rollbackStandby);
         awaitRegentDefaults(primary);
+        awaitNewSupervisor(primary);
         lifecycle.checks.checkAcknowledgedRowsOn(serving);
         assertThat(lifecycle.application.failures()).as("the client's errors").isEmpty();
         assertThat(startTimes(serving)).as("PostgreSQL keeps running").isEqualTo(started);
@@ -126,6 +127,17 @@ final class RegentUpdateScenario {
         assertThat(primary.runRecorded("regentctl show-config --defaults"))
                 .containsPattern("synchronous_mode +\\| quorum +\\| Regent's default");
         lifecycle.application.awaitCommits();
+    }
+
+    /** The older release's supervisor does not hold the postmaster's death pipe, which is descriptor 4. */
+    private static void awaitNewSupervisor(Host primary) {
+        WaitFor.until("the new supervisor", WaitFor.WAIT_LIMIT, () -> {
+            assertThat(
+                            primary.runRecorded(
+                                    "for pid in $(pgrep -f '/supervisor[.]sh '); do readlink /proc/$pid/fd/4 || echo none; done"))
+                    .matches("pipe:\\S+\\s*");
+            return true;
+        });
     }
 
     private static void install(Host host) {

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * The fencing layer for an agent that dies or freezes: a small separate process that stops PostgreSQL unless it is notified of a lease
  * renewal in time. It outlives the agent, and the next agent reconnects to it.
  *
- * <p>Calls write to a non-blocking pipe. A background thread restarts a supervisor that has died.
+ * <p>Calls write to a non-blocking pipe. A background thread restarts a supervisor that has died, and replaces one of another release.
  */
 public final class Supervisor implements Supervision {
 
@@ -44,6 +44,7 @@ public final class Supervisor implements Supervision {
     private Duration graceSent = Duration.ZERO;
     private boolean mayHaveInheritedDeadline = true;
     private boolean connecting;
+    private boolean outdated;
     private boolean shutDownRequested;
     private boolean failureLogged;
     private SupervisorProcess.@Nullable CommandPipe pipe;
@@ -110,6 +111,11 @@ public final class Supervisor implements Supervision {
         sendGrace();
         ServerProcess watched = server.get();
         send(armCommand(until, watched.starting().or(watched::postmaster).orElse(ANY_SERVER)));
+        holdDeathPipe();
+    }
+
+    private void holdDeathPipe() {
+        ServerProcess watched = server.get();
         watched.postmaster().ifPresent(postmaster -> holdDeathPipe(watched, postmaster));
     }
 
@@ -211,7 +217,7 @@ public final class Supervisor implements Supervision {
         }
         SupervisorProcess.SendResult sent = pipe.send(line);
         switch (sent) {
-            case SENT -> {}
+            case SENT -> replaceIfOutdated();
             case PIPE_FULL ->
                 LOG.warn(
                         "The supervisor process is not reading lease updates (its pipe is full). Check whether it is stopped or hung");
@@ -224,9 +230,29 @@ public final class Supervisor implements Supervision {
     }
 
     private void connect() {
+        connectInBackground(this::findOrStart);
+    }
+
+    /** A deadline that an earlier agent has set is known only to the running supervisor, which therefore stays until this agent sets or cancels it. */
+    private void replaceIfOutdated() {
+        if (outdated && !mayHaveInheritedDeadline) {
+            connectInBackground(this::replace);
+        }
+    }
+
+    private void connectInBackground(Runnable task) {
         if (!connecting && !shutDownRequested) {
             connecting = true;
-            clock.thread("supervisor", this::findOrStart).start();
+            clock.thread("supervisor", task).start();
+        }
+    }
+
+    /** The outdated supervisor gets all commands until its replacement has the current deadline, so one of them can always fence. */
+    private void replace() {
+        try {
+            process.replace(started -> onConnected(started, process.pid(), false));
+        } catch (IOException | RuntimeException e) {
+            onConnectFailure(e);
         }
     }
 
@@ -234,7 +260,7 @@ public final class Supervisor implements Supervision {
         try {
             process.takeFencingReport()
                     .ifPresent(report -> LOG.error("PostgreSQL was fenced by the supervisor. {}", report));
-            onConnected(process.connect(), process.pid());
+            onConnected(process.connect(), process.pid(), process.isOutdated());
         } catch (IOException | RuntimeException e) {
             onConnectFailure(e);
         }
@@ -244,9 +270,13 @@ public final class Supervisor implements Supervision {
      * Stores the new pipe, and sends the current state to the supervisor. The caller looks up the pid without the lock:
      * reading /proc can hang, and would then block the HA loop.
      */
-    private synchronized void onConnected(SupervisorProcess.CommandPipe found, OptionalLong pid) {
+    private synchronized void onConnected(SupervisorProcess.CommandPipe found, OptionalLong pid, boolean isOutdated) {
         connecting = false;
         failureLogged = false;
+        outdated = isOutdated;
+        if (pipe != null) {
+            pipe.close();
+        }
         pipe = found;
         ServerProcess.Identity self = process.agent();
         LOG.info(
@@ -258,6 +288,9 @@ public final class Supervisor implements Supervision {
         sendGrace();
         if (!lastLine.isEmpty()) {
             send(lastLine);
+        }
+        if (armedUntil.isPresent()) {
+            holdDeathPipe();
         }
     }
 

@@ -4,6 +4,7 @@ import io.regent.postgres.ServerProcess;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /** The external process that fences PostgreSQL when the agent cannot. It survives the agent. */
 public interface SupervisorProcess {
@@ -34,6 +35,17 @@ public interface SupervisorProcess {
      * @throws IOException if none is running and none can be started
      */
     CommandPipe connect() throws IOException;
+
+    /** Whether a supervisor that another release has started is running. It may not know all commands. May block. */
+    boolean isOutdated();
+
+    /**
+     * Starts a new supervisor beside the running one, which keeps its deadline and its pipe until {@code takeOver} has returned. May block.
+     *
+     * @param takeOver must send the current deadline to the new supervisor
+     * @throws IOException if it cannot be started
+     */
+    void replace(Consumer<CommandPipe> takeOver) throws IOException;
 
     /** The pid of the running supervisor. */
     OptionalLong pid();

@@ -5,6 +5,7 @@ import io.regent.postgres.os.CpuPriority;
 import io.regent.postgres.os.Subprocess;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +17,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -27,7 +30,14 @@ import java.util.stream.Stream;
 record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String program) implements SupervisorProcess {
 
     private static final String NAME = "supervisor.sh";
-    private static final String PROTOCOL = "1";
+    private static final byte[] TEXT = text();
+
+    /** The script's first argument. It changes with the text, so that an agent can tell the supervisor of another release. */
+    private static final String REVISION = Integer.toHexString(Arrays.hashCode(TEXT));
+
+    private static final int SCRIPT_ARGUMENT = 1;
+    private static final int REVISION_ARGUMENT = 2;
+    private static final int DATA_ARGUMENT = 3;
     private static final Duration START_TIMEOUT = Duration.ofSeconds(5);
     private static final long POLL_NANOS = Duration.ofMillis(20).toNanos();
 
@@ -39,9 +49,26 @@ record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String p
         if (running.isEmpty()) {
             killDisconnected();
         }
-        Fifo pipe = running.isPresent() ? running.orElseThrow() : awaitReader(start());
+        Fifo pipe = running.isPresent() ? running.orElseThrow() : awaitReader(start(writeScript()));
         shareCpuPriority();
         return pipe;
+    }
+
+    @Override
+    public boolean isOutdated() {
+        return processes(revision -> !revision.equals(REVISION)).findAny().isPresent();
+    }
+
+    /** The outdated supervisor goes on reading the deleted pipe, which the agent still has open. */
+    @Override
+    public void replace(Consumer<CommandPipe> takeOver) throws IOException {
+        Path script = writeScript();
+        List<ProcessHandle> replaced = processes(_ -> true).toList();
+        Files.deleteIfExists(fifo());
+        Fifo.create(fifo());
+        takeOver.accept(awaitReader(start(script)));
+        replaced.forEach(ProcessHandle::destroyForcibly);
+        shareCpuPriority();
     }
 
     /**
@@ -77,7 +104,9 @@ record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String p
 
     @Override
     public OptionalLong pid() {
-        return processes().mapToLong(ProcessHandle::pid).findFirst();
+        return Stream.concat(processes(REVISION::equals), processes(_ -> true))
+                .mapToLong(ProcessHandle::pid)
+                .findFirst();
     }
 
     @Override
@@ -108,19 +137,28 @@ record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String p
 
     /** Kills supervisors whose pipe was deleted: they receive no renewals, and would fence PostgreSQL at their last deadline. */
     private void killDisconnected() {
-        processes().forEach(ProcessHandle::destroyForcibly);
+        processes(_ -> true).forEach(ProcessHandle::destroyForcibly);
     }
 
-    private Process start() throws IOException {
+    private static byte[] text() {
+        try (InputStream text =
+                Objects.requireNonNull(SupervisorScript.class.getResourceAsStream(NAME), "the jar lacks " + NAME)) {
+            return text.readAllBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Path writeScript() throws IOException {
         Path script = directory.path().resolve(NAME);
         // The temporary file is not named after the pid: agents in different containers can share this directory and
         // have the same pid.
         Path temporaryFile = Files.createTempFile(directory.path(), NAME + ".", "");
-        try (InputStream text =
-                Objects.requireNonNull(SupervisorScript.class.getResourceAsStream(NAME), "the jar lacks " + NAME)) {
-            Files.copy(text, temporaryFile, StandardCopyOption.REPLACE_EXISTING);
-        }
-        Files.move(temporaryFile, script, StandardCopyOption.ATOMIC_MOVE);
+        Files.write(temporaryFile, TEXT);
+        return Files.move(temporaryFile, script, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private Process start(Path script) throws IOException {
         var builder =
                 new ProcessBuilder(Stream.concat(Stream.of("setsid", "bash", script.toString()), arguments().stream())
                         .toList());
@@ -134,19 +172,19 @@ record SupervisorScript(RuntimeDirectory directory, Path dataDirectory, String p
 
     private List<String> arguments() {
         String command = ServerProcess.nameOf(program);
-        return List.of(PROTOCOL, dataDirectory.toString(), command, fifo().toString());
+        return List.of(REVISION, dataDirectory.toString(), command, fifo().toString());
     }
 
     /** The supervisors of this data directory, identified by their command line. */
-    private Stream<ProcessHandle> processes() {
-        return ProcessHandle.allProcesses().filter(process -> isSupervisor(commandLine(process.pid())));
+    private Stream<ProcessHandle> processes(Predicate<String> revision) {
+        return ProcessHandle.allProcesses().filter(process -> isSupervisor(commandLine(process.pid()), revision));
     }
 
-    private boolean isSupervisor(List<String> line) {
-        int script = 1;
-        return line.size() > script + 2
-                && line.get(script).endsWith("/" + NAME)
-                && line.get(script + 2).equals(dataDirectory.toString());
+    private boolean isSupervisor(List<String> line, Predicate<String> revision) {
+        return line.size() > DATA_ARGUMENT
+                && line.get(SCRIPT_ARGUMENT).endsWith("/" + NAME)
+                && revision.test(line.get(REVISION_ARGUMENT))
+                && line.get(DATA_ARGUMENT).equals(dataDirectory.toString());
     }
 
     private static List<String> commandLine(long pid) {

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # The supervisor of one PostgreSQL server (docs/fencing.md): stops it unless the agent reports a renewal of the leader lease in time.
 #
-#   supervisor.sh 1 DATA_DIRECTORY PROGRAM FIFO
+#   supervisor.sh REVISION DATA_DIRECTORY PROGRAM FIFO
 #
+# REVISION identifies this text in the process list: an agent replaces a supervisor of another revision.
 # The agent writes one command per line to the fifo:
 #   agent PID START            identifies the agent; the supervisor exits when that process is gone and no deadline is set
 #   arm DEADLINE PID START     stop this postmaster (or the process about to become it) when /proc/uptime, in hundredths of a second,
@@ -17,8 +18,8 @@
 # START is the 22nd field of /proc/PID/stat; with the pid it is unique. Nothing here starts a process or reads a disk before the
 # server is stopped, so that neither a full process table nor a hanging disk can block fencing.
 
-if [[ ${1:-} != 1 || $# -ne 4 ]]; then
-    echo "usage: $0 1 DATA_DIRECTORY PROGRAM FIFO" >&2
+if [[ $# -ne 4 ]]; then
+    echo "usage: $0 REVISION DATA_DIRECTORY PROGRAM FIFO" >&2
     exit 2
 fi
 

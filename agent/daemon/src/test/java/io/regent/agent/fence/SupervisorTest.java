@@ -133,9 +133,7 @@ class SupervisorTest {
         Process postmaster = server.startsAndHangs();
         RuntimeDirectory run = RuntimeDirectory.of(Optional.of(directory.resolve("run")));
         Fifo.create(pipe());
-        Path script = Path.of("src/main/resources/io/regent/agent/fence/supervisor.sh");
-        var slow = new ProcessBuilder(
-                "bash", script.toString(), "1", server.data().toString(), MockServer.PROGRAM, pipe().toString());
+        ProcessBuilder slow = script();
         slow.environment().put("BASH_FUNC_kill%%", "() { builtin kill -s KILL $3; sleep 0.5; }");
         Process running = slow.start();
         var identity = server.starting().orElseThrow();
@@ -280,6 +278,60 @@ class SupervisorTest {
         supervisor.disarmForStandby();
 
         Await.until(() -> !server.isAnyAlive());
+    }
+
+    @Test
+    void a_supervisor_of_another_release_is_replaced_by_one_that_has_the_deadline() throws IOException {
+        Process outdated = outdatedSupervisor(LATER);
+
+        armed(IN_A_WHILE);
+
+        Await.until(() -> !outdated.isAlive());
+        assertThat(outdated.exitValue()).as("killed, and not ended by fencing").isNotZero();
+        Await.until(() -> !server.isAnyAlive());
+    }
+
+    @Test
+    void a_supervisor_of_another_release_stays_while_only_it_knows_the_deadline() throws IOException {
+        Process outdated = outdatedSupervisor(IN_A_WHILE);
+
+        supervisor.start();
+        supervisor.disarmForStandby();
+
+        Await.until(() -> !server.isAnyAlive() && !outdated.isAlive());
+        assertThat(outdated.exitValue()).isZero();
+    }
+
+    @Test
+    void a_supervisor_of_another_release_fences_if_its_replacement_cannot_start() throws IOException {
+        Process outdated = outdatedSupervisor(LATER);
+        Files.createDirectories(pipe().resolveSibling("supervisor.sh/in-the-way"));
+
+        armed(SOON);
+
+        Await.until(() -> !server.isAnyAlive() && !outdated.isAlive());
+        assertThat(outdated.exitValue()).isZero();
+    }
+
+    /** An armed supervisor with the first argument of release 0.4.0. */
+    private Process outdatedSupervisor(Duration left) throws IOException {
+        Fifo.create(pipe());
+        Process process = script().start();
+        var postmaster = server.postmaster().orElseThrow();
+        double uptime =
+                Double.parseDouble(Files.readString(Path.of("/proc/uptime")).split(" ", -1)[0]);
+        Files.writeString(
+                pipe(),
+                "arm %d %d %d\n"
+                        .formatted(
+                                Math.round((uptime + left.toSeconds()) * 100), postmaster.pid(), postmaster.startTicks()));
+        return process;
+    }
+
+    private ProcessBuilder script() {
+        Path script = Path.of("src/main/resources/io/regent/agent/fence/supervisor.sh");
+        return new ProcessBuilder(
+                "bash", script.toString(), "1", server.data().toString(), MockServer.PROGRAM, pipe().toString());
     }
 
     @Test

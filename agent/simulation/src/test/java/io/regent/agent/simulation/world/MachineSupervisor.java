@@ -7,6 +7,7 @@ import io.regent.postgres.ServerProcess.Identity;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /**
  * The process beside the agent that ends the server when nobody tells it of a renewal: what {@code supervisor.sh} does with each line. It
@@ -40,6 +41,16 @@ final class MachineSupervisor implements SupervisorProcess {
             starts++;
         }
         return new Pipe(starts);
+    }
+
+    @Override
+    public boolean isOutdated() {
+        return false;
+    }
+
+    @Override
+    public void replace(Consumer<CommandPipe> takeOver) {
+        throw new UnsupportedOperationException("all simulated agents are of one release");
     }
 
     @Override

@@ -79,7 +79,7 @@ final class CommitWatchdog implements AutoCloseable {
             if (stalled == STALLED_CHECKS) {
                 raftServer.stepDown(interval.multipliedBy(STALLED_CHECKS));
                 stalled = 0;
-            } else if (disk.check(now.last(), now.stored(), now.replicated())) {
+            } else if (disk.check(now.stored(), now.replicated())) {
                 raftServer.transferLeadershipForSlowDisk(interval);
             }
             LockSupport.parkNanos(interval.toNanos());

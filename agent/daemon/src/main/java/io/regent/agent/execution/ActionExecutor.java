@@ -182,16 +182,22 @@ public final class ActionExecutor implements Performer {
 
     private View runFailsafeRound(SortedMap<MemberName, String> voters, View view) {
         long roundStart = agentComponents.clocks().monotonic().nanos();
-        FailsafeVotes votes = failsafe.ask(voters, view, leadership.until());
+        Supplier<FailsafeVotes> round = failsafe.ask(voters, view, leadership.until());
+        FailsafeVotes votes = round.get();
+        if (votes instanceof FailsafeVotes.Refused) {
+            LiveSettings settings = agentComponents.settings();
+            Optional<Lease> renewed =
+                    leadership.renewAfterFailsafe(view, settings.leaseChoice().failsafeReserve(settings.cluster()));
+            if (renewed.isPresent()) {
+                return view.with(renewed.orElseThrow()).with(new FailsafeVotes.Superseded());
+            }
+            // Busy members may have responded during that attempt. They cannot revive a lease that the DCS has refused.
+            votes = leadership.isHeld() ? round.get() : votes;
+        }
         if (votes instanceof FailsafeVotes.Accepted(Deadline until, var _)) {
             leadership.extendByFailsafe(until, view, roundStart);
-            return view.with(votes);
         }
-        LiveSettings settings = agentComponents.settings();
-        return leadership
-                .renewAfterFailsafe(view, settings.leaseChoice().failsafeReserve(settings.cluster()))
-                .map(renewed -> view.with(renewed).with(new FailsafeVotes.Superseded()))
-                .orElseGet(() -> view.with(votes));
+        return view.with(votes);
     }
 
     /**

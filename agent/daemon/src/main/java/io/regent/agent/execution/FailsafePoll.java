@@ -50,38 +50,42 @@ public final class FailsafePoll {
     }
 
     /**
-     * Runs one failsafe round, in at most half of the time left before fencing.
+     * Runs one failsafe round. It waits for at most half of the time left before fencing, but its requests stay open until then.
      *
      * @param voters the REST API URL of each member
      * @param until the expiry of the last confirmed lease
+     * @return the result by the responses that have arrived when it is called; it does not block
      */
-    FailsafeVotes ask(SortedMap<MemberName, String> voters, View view, Optional<Deadline> until) {
+    Supplier<FailsafeVotes> ask(SortedMap<MemberName, String> voters, View view, Optional<Deadline> until) {
         return FailsafeRound.begin(until, view.settings(), clock.nanos())
-                .map(round -> round.evaluate(answers(voters, requestBody(view), round), clock.nanos()))
-                .orElseGet(() -> new FailsafeVotes.Refused(new TreeMap<>()));
+                .map(round -> ask(voters, requestBody(view), round))
+                .orElse(() -> new FailsafeVotes.Refused(new TreeMap<>()));
     }
 
-    private SortedMap<MemberName, FailsafeAnswer> answers(
+    private Supplier<FailsafeVotes> ask(
             SortedMap<MemberName, String> voters, FailsafeCaller body, FailsafeRound round) {
         MemberApi api = client.get();
         Deadline end = Deadline.after(round.sent(), round.responseTimeout());
         var requests = new TreeMap<MemberName, TimeLimitedCall<FailsafeAnswer>>();
-        voters.forEach((name, url) -> requests.put(
-                name,
-                TimeLimitedCall.start(clock, () -> answer(api, url, body, round.responseTimeout(), end, round.ttl()))));
-        var answers = new TreeMap<MemberName, FailsafeAnswer>();
-        requests.forEach((name, call) -> answers.put(
-                name,
-                call.resultWithin(end.leftAt(clock.nanos()), new FailsafeAnswer.NoFailsafeResponse("timed out"))));
-        return answers;
+        voters.forEach((name, url) ->
+                requests.put(name, TimeLimitedCall.start(clock, () -> answer(api, url, body, round))));
+        for (TimeLimitedCall<FailsafeAnswer> call : requests.values()) {
+            var _ = call.endsWithin(end.leftAt(clock.nanos()));
+        }
+        return () -> {
+            var timedOut = new FailsafeAnswer.NoFailsafeResponse("timed out");
+            var answers = new TreeMap<MemberName, FailsafeAnswer>();
+            requests.forEach((name, call) ->
+                    answers.put(name, call.hasEnded() ? call.resultWithin(Duration.ZERO, timedOut) : timedOut));
+            return round.evaluate(answers, clock.nanos());
+        };
     }
 
     /**
      * Sends a second request if the first fails or has no response after half of the time; the request is idempotent. The first stays open, because
      * a busy member may need more than half of the time for any request.
      */
-    private FailsafeAnswer answer(
-            MemberApi api, String url, FailsafeCaller body, Duration timeout, Deadline end, Duration ttl) {
+    private FailsafeAnswer answer(MemberApi api, String url, FailsafeCaller body, FailsafeRound round) {
         var response = new CompletableFuture<FailsafeCheckAnswer>();
         var unanswered = new AtomicInteger();
         Function<Duration, TimeLimitedCall<FailsafeCheckAnswer>> send = limit -> TimeLimitedCall.start(clock, () -> {
@@ -92,8 +96,9 @@ public final class FailsafePoll {
             }
             return answer;
         });
-        var _ = send.apply(timeout).endsWithin(timeout.dividedBy(MAX_REQUESTS_PER_MEMBER));
-        Duration left = end.leftAt(clock.nanos());
+        var _ = send.apply(round.fencedAt().leftAt(round.sent()))
+                .endsWithin(round.responseTimeout().dividedBy(MAX_REQUESTS_PER_MEMBER));
+        Duration left = round.fencedAt().leftAt(clock.nanos());
         if (!response.isDone() && left.isPositive()) {
             var _ = send.apply(left);
         }
@@ -101,7 +106,7 @@ public final class FailsafePoll {
                 .join();
         return switch (last) {
             case FailsafeCheckAnswer.Accepted(Optional<Duration> promiseDuration, Optional<Lsn> lsn) ->
-                new FailsafeAnswer.Accepted(promiseDuration.orElse(ttl), lsn);
+                new FailsafeAnswer.Accepted(promiseDuration.orElse(round.ttl()), lsn);
             case FailsafeCheckAnswer.Refused(String reason) -> new FailsafeAnswer.Refused(reason);
             case FailsafeCheckAnswer.NotResponding(String cause) -> new FailsafeAnswer.NoFailsafeResponse(cause);
         };

@@ -39,6 +39,11 @@ public final class TimeLimitedDcs implements Dcs {
     /** The minimum timeout, even when the demotion is due: enough for one response from a healthy DCS. */
     private static final Duration MIN_TIMEOUT = Duration.ofMillis(500);
 
+    /** The same with a short {@code retry_timeout}, where the minimum would take half of the failsafe check's time. */
+    private static final Duration SHORT_MIN_TIMEOUT = Duration.ofMillis(250);
+
+    private static final Duration SHORT_RETRY_TIMEOUT = Duration.ofSeconds(2);
+
     private final Dcs delegate;
     private final MonotonicClock clock;
     private final Supplier<Duration> loopWait;
@@ -199,6 +204,7 @@ public final class TimeLimitedDcs implements Dcs {
                 .filter(time -> time.plus(retryTimeout).isPositive())
                 .orElse(retryTimeout);
         Duration fitting = left.compareTo(retryTimeout) < 0 ? left : retryTimeout;
-        return fitting.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : fitting;
+        Duration minimum = retryTimeout.compareTo(SHORT_RETRY_TIMEOUT) < 0 ? SHORT_MIN_TIMEOUT : MIN_TIMEOUT;
+        return fitting.compareTo(minimum) < 0 ? minimum : fitting;
     }
 }

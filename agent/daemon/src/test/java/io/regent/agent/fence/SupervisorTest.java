@@ -324,7 +324,9 @@ class SupervisorTest {
                 pipe(),
                 "arm %d %d %d\n"
                         .formatted(
-                                Math.round((uptime + left.toSeconds()) * 100), postmaster.pid(), postmaster.startTicks()));
+                                Math.round((uptime + left.toSeconds()) * 100),
+                                postmaster.pid(),
+                                postmaster.startTicks()));
         return process;
     }
 

@@ -95,6 +95,18 @@ class TimeLimitedDcsTest {
     }
 
     @Test
+    void a_request_that_is_overdue_leaves_the_failsafe_check_of_a_short_lease_most_of_its_time() {
+        Duration retryTimeout = Duration.ofMillis(1667);
+        store.setTimeout(retryTimeout);
+        store.renew(ME, TTL);
+        clock.advance(LOOP_WAIT.plus(retryTimeout));
+
+        store.read();
+
+        assertThat(moody.deadline).isEqualTo(Duration.ofMillis(250));
+    }
+
+    @Test
     void the_time_is_also_counted_from_the_last_successful_failsafe_check() {
         store.renew(ME, TTL);
         clock.advance(LOOP_WAIT.plus(RETRY_TIMEOUT));

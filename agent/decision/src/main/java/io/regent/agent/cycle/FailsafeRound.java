@@ -11,8 +11,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One failsafe check of all members. It may use half of the time left until PostgreSQL is fenced; the other half is
- * reserved for a demotion. Later responses are ignored.
+ * One failsafe check of all members. The leader waits for it for half of the time left until PostgreSQL is fenced; the
+ * other half is reserved for a last renewal and a demotion. Responses after the fencing deadline are ignored.
  *
  * @param sent when the check began; a success extends the leadership from this time
  * @param fencedAt when PostgreSQL is fenced unless the check succeeds
@@ -30,7 +30,7 @@ public record FailsafeRound(long sent, Deadline fencedAt, Duration ttl) {
                 .filter(round -> !round.fencedAt.passedAt(now));
     }
 
-    /** The timeout for the responses, including retries. */
+    /** How long the leader waits for the responses, including retries. */
     public Duration responseTimeout() {
         return fencedAt.leftAt(sent).dividedBy(2);
     }

@@ -18,10 +18,12 @@ import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.Wiring;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.wire.DcsValueFormat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +99,39 @@ class FailsafeScenariosTest {
                         .isFalse();
             }
             assertThat(stage.world().rulesFired()).containsKey(Rule.RENEWED_AFTER_FAILSAFE);
+        });
+    }
+
+    /** A saturated disk stalls the DCS and slows the members at once. Each response takes more than half of the time that is left until fencing. */
+    @Test
+    void a_leader_outlasts_a_hanging_dcs_while_busy_members_accept_the_failsafe_check_late() {
+        var busy = new AtomicBoolean();
+        Wiring wiring = new Wiring() {
+            @Override
+            public int ttl() {
+                return LikeInit.DEFAULT.ttl();
+            }
+
+            @Override
+            public boolean failsafeMode() {
+                return true;
+            }
+
+            @Override
+            public Duration distance(MemberName one, MemberName other) {
+                return Duration.ofMillis(busy.get() ? 300 : 0);
+            }
+        };
+        Play.play(wiring, stage -> {
+            SimulatedNode leader = leader(stage);
+            stage.runFor(MINUTES);
+            busy.set(true);
+            stage.happen(Kind.HANG_STORE, leader.name(), Duration.ofSeconds(5));
+
+            assertThat(stage.runUntil(() -> !leader.canCommit(), TTL))
+                    .describedAs(stage::story)
+                    .isFalse();
+            assertThat(stage.world().rulesFired()).containsKey(Rule.LEAD_IN_FAILSAFE_MODE);
         });
     }
 

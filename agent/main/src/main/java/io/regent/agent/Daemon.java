@@ -234,7 +234,11 @@ final class Daemon {
                     clockProbe.start();
                 }
                 report.reportReady();
-                memory.setLocked(settings.cluster().shortLease().isPresent());
+                boolean shortLease = settings.cluster().shortLease().isPresent();
+                memory.setLocked(shortLease);
+                if (shortLease && settings.cluster().failsafe()) {
+                    members.warmUpFailsafeCheck();
+                }
                 journal.afterCycle(status.snapshot().dcs());
                 readers.checkHealth();
                 garbage.enforce(recentCluster(status), clocks.monotonic().nanos());

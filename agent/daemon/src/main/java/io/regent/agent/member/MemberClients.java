@@ -3,6 +3,7 @@ package io.regent.agent.member;
 import io.regent.agent.configuration.LiveSettings;
 import io.regent.restapi.client.ClientAccess;
 import io.regent.restapi.client.ClientTls;
+import io.regent.restapi.client.FailsafeCaller;
 import io.regent.restapi.client.MemberClient;
 import io.regent.restapi.client.MemberRequest;
 import io.regent.restapi.client.PacketSizeProbe;
@@ -11,7 +12,10 @@ import io.regent.settings.CtlSettings;
 import io.regent.transport.tls.InvalidTls;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +35,11 @@ public final class MemberClients {
 
     private static final Duration CERTIFICATE_RELOAD_INTERVAL = Duration.ofSeconds(30);
 
+    /** The first check loads the code, and the others have it compiled. */
+    private static final int FAILSAFE_WARM_UP_CHECKS = 4;
+
     private final LiveSettings settings;
+    private final AtomicBoolean failsafeWarmedUp = new AtomicBoolean();
     private volatile Clients clients;
 
     /**
@@ -91,6 +99,24 @@ public final class MemberClients {
         Thread.ofPlatform().daemon().name("api-warm-up").start(() -> {
             var _ = current()
                     .send(MemberRequest.status(settings.file().restapi().apiUrl()), TIMEOUT);
+        });
+    }
+
+    /**
+     * Sends failsafe checks to this agent itself, which refuses them. On a busy host, the first check that an agent sends or serves would take longer than
+     * a short lease allows. Only the first call has an effect.
+     */
+    public void warmUpFailsafeCheck() {
+        if (failsafeWarmedUp.getAndSet(true)) {
+            return;
+        }
+        String url = settings.file().restapi().apiUrl();
+        var self = new FailsafeCaller(
+                settings.file().name(), Optional.empty(), Optional.of(url), new TreeMap<>(), List.of());
+        Thread.ofVirtual().name("failsafe-warm-up").start(() -> {
+            for (int i = 0; i < FAILSAFE_WARM_UP_CHECKS; i++) {
+                var _ = current().checkFailsafe(url, self, TIMEOUT);
+            }
         });
     }
 

@@ -3,6 +3,7 @@ package io.regent.agent.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpServer;
 import io.regent.FreePorts;
 import io.regent.Spec;
 import io.regent.TestCertificates;
@@ -20,6 +21,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -104,6 +106,31 @@ class MemberClientsTest {
             assertThat(heard.take()).startsWith("POST /failsafe ").contains("Authorization: Basic dTpw");
             assertThat(clients.isAlive(url)).isTrue();
             assertThat(heard.take()).startsWith("GET /liveness ").doesNotContain("Authorization");
+        }
+    }
+
+    /** An agent refuses a check with its own name, so the warm-up causes no failsafe promise. */
+    @Test
+    void the_failsafe_check_is_warmed_up_at_the_own_api_with_the_own_name() throws Exception {
+        var heard = new LinkedBlockingQueue<String>();
+        var api = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        api.createContext("/failsafe", exchange -> {
+            heard.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+            exchange.close();
+        });
+        api.start();
+        try {
+            LiveSettings settings = Samples.settings(Samples.yaml(data)
+                    .replaceFirst(
+                            "restapi:.*(\n .*)*",
+                            "restapi: {listen: '127.0.0.1:%1$d', connect_address: '127.0.0.1:%1$d'}"
+                                    .formatted(api.getAddress().getPort())));
+
+            new MemberClients(settings).warmUpFailsafeCheck();
+
+            assertThat(heard.poll(ENOUGH.toSeconds(), TimeUnit.SECONDS)).contains("\"name\":\"node-1\"");
+        } finally {
+            api.stop(0);
         }
     }
 

@@ -34,7 +34,7 @@ public record WritesBlocked(ConditionType cause, String detail) {
                     : Optional.of(new WritesBlocked(ConditionType.NO_LEADER, "no member holds the leader lease"));
         }
         MemberName name = cluster.leader().orElseThrow();
-        if (cluster.leaderMember().isEmpty()) {
+        if (cluster.leaderMember().isEmpty() && !cluster.hasUpstreamWithoutMemberKey()) {
             return Optional.of(new WritesBlocked(
                     ConditionType.PRIMARY_UNREACHABLE,
                     name + " holds the leader lease, but its member key has expired"));

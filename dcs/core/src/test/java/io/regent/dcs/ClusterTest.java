@@ -62,7 +62,7 @@ class ClusterTest {
         assertThat(cluster.failsafe()).containsKey("a");
     }
 
-    private static Cluster cluster(Optional<MemberName> leader, String... names) {
+    static Cluster cluster(Optional<MemberName> leader, String... names) {
         return new Cluster(
                 new Initialization.Absent(),
                 Optional.empty(),

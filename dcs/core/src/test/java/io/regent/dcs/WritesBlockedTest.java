@@ -37,6 +37,17 @@ class WritesBlockedTest {
         assertThat(WritesBlocked.in(cluster).map(WritesBlocked::cause)).contains(ConditionType.NO_LEADER);
     }
 
+    /** An overloaded DCS can accept the renewals of the lease, and time out on the member key. */
+    @Test
+    void a_leader_without_its_member_key_accepts_writes_while_all_standbys_stream() {
+        Cluster led = ClusterTest.cluster(Optional.of(new MemberName("pg-1")));
+
+        assertThat(WritesBlocked.in(led.with(standby("pg-2", "streaming")))).isEmpty();
+        assertThat(WritesBlocked.in(led.with(standby("pg-2", "in archive recovery"))))
+                .map(WritesBlocked::cause)
+                .contains(ConditionType.PRIMARY_UNREACHABLE);
+    }
+
     private static Member standby(String name, String replicationState) {
         return new Member(
                 new MemberName(name),

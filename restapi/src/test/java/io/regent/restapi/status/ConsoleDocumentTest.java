@@ -93,7 +93,8 @@ class ConsoleDocumentTest {
                                 cluster(OTHER, member("pg-1", LEVEL), member("pg-2", Map.of("state", "crashed"))))))
                 .containsExactly(
                         "critical: Writes are blocked (primary_stopped): pg-2 holds the leader lease, but PostgreSQL is down (crashed).");
-        assertThat(troubles(TestNode.replica().withCluster(cluster(OTHER, member("pg-1", LEVEL)))))
+        assertThat(troubles(
+                        TestNode.replica().withCluster(cluster(OTHER, member("pg-1", LEVEL), member("pg-3", LEVEL)))))
                 .containsExactly(
                         "critical: Writes are blocked (primary_unreachable): pg-2 holds the leader lease, but its member key has expired.");
     }

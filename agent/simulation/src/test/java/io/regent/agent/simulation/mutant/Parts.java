@@ -160,7 +160,7 @@ final class Parts {
                     @Override
                     public FailsafeCheckAnswer checkFailsafe(String apiUrl, FailsafeCaller caller, Duration timeout) {
                         // A timeout must end within the round, or nothing that is made of it counts.
-                        return instead.apply(real.checkFailsafe(apiUrl, caller, timeout.dividedBy(2)));
+                        return instead.apply(real.checkFailsafe(apiUrl, caller, timeout.dividedBy(4)));
                     }
                 };
             }

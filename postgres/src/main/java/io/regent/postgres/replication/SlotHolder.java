@@ -79,7 +79,7 @@ final class SlotHolder implements AutoCloseable {
                     answerKeepalives(stream);
                 } catch (SQLException e) {
                     firstAttempt.countDown();
-                    if (!Sessions.isNotAccepting(e) && ++failures == TOLERATED_FAILURES) {
+                    if (!Sessions.isDown(e) && ++failures == TOLERATED_FAILURES) {
                         LOG.warn(
                                 "Cannot keep consumers from the logical slot {}: {}. Regent retries",
                                 slot,

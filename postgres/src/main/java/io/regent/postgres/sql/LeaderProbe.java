@@ -125,7 +125,7 @@ public record LeaderProbe(PostgresSettings settings) {
             return new ReplicationProbe(sqlSession).acceptsWrites() ? RemoteState.UP : RemoteState.IN_RECOVERY;
         } catch (SQLException e) {
             LOG.debug("Cannot connect to {}", server.name(), e);
-            if (Sessions.isNotAccepting(e) || e.getCause() instanceof ConnectException) {
+            if (Sessions.isDown(e)) {
                 return RemoteState.DOWN;
             }
             return isUnreachable(e) ? RemoteState.UNREACHABLE : RemoteState.UP;

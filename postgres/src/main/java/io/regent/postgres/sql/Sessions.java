@@ -8,6 +8,7 @@ import io.regent.postgres.directory.SocketDirectories;
 import io.regent.postgres.files.AcceptedPasswords;
 import io.regent.postgres.files.Conninfo;
 import io.regent.postgres.tls.LibpqSocketFactory;
+import java.net.ConnectException;
 import java.io.UncheckedIOException;
 import java.net.SocketTimeoutException;
 import java.net.URLEncoder;
@@ -395,6 +396,11 @@ public final class Sessions {
     public static boolean isNotAccepting(SQLException refusal) {
         String state = refusal.getSQLState();
         return state != null && CANNOT_CONNECT_NOW.contains(state);
+    }
+
+    /** Whether the server is starting or stopping, or nothing listens at its port. */
+    public static boolean isDown(SQLException failure) {
+        return isNotAccepting(failure) || failure.getCause() instanceof ConnectException;
     }
 
     /** Whether the connection was lost, or the session was terminated by a shutdown or an administrator. False for a timeout. */

@@ -50,8 +50,8 @@ final class InvariantSelfTest {
     }
 
     /** Returns the violations that the checks have missed. */
-    List<String> run(Mode mode) throws SQLException {
-        if (mode != Mode.ASYNC) {
+    List<String> run(TortureSetup setup) throws SQLException {
+        if (setup.mode() != Mode.ASYNC) {
             commitWithoutStandby();
         }
         blockWrites();
@@ -59,7 +59,7 @@ final class InvariantSelfTest {
         stopPrimary();
         loseCommit();
         giveAddressToSecondHost();
-        promoteSecondPrimary();
+        promoteSecondPrimary(setup.profile() == Profile.DEFAULT);
         keepStandbyFromPrimary();
         return undetected;
     }
@@ -147,7 +147,8 @@ final class InvariantSelfTest {
                 .orFail();
     }
 
-    private void promoteSecondPrimary() throws SQLException {
+    /** @param keepsCommits whether the cluster has Regent's defaults, with which such a primary waits for the operator */
+    private void promoteSecondPrimary(boolean keepsCommits) throws SQLException {
         log.print("promoting a standby beside the primary");
         var standby = Target.STANDBY_1.in(cluster);
         standby.agent().kill();
@@ -157,6 +158,12 @@ final class InvariantSelfTest {
         ServerConnections.execute(standby, "SELECT pg_promote()");
         expect(awaitCondition(() -> !cluster.ledger().newSplitBrains().isEmpty()), "two servers that accept writes");
         standby.agent().start();
+        if (keepsCommits) {
+            expect(
+                    awaitCondition(() -> cluster.operator().table().output().contains(standby + " stays stopped")),
+                    "that the second primary is stopped, and keeps its commits");
+            cluster.operator().rejoin(standby);
+        }
         expect(clusterHealth.await(log.now(), REPAIR_TIMEOUT).isPresent(), "that the cluster is well again");
     }
 

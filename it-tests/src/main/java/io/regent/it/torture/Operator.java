@@ -181,6 +181,11 @@ final class Operator {
         });
     }
 
+    /** Discards the commits that only this member has. */
+    void rejoin(Host member) {
+        WaitFor.until(member + " to rejoin", RESUME_TIMEOUT, () -> succeeds("rejoin", member.toString(), "--force"));
+    }
+
     void resolveSlot(String slot) {
         WaitFor.until(
                 "the gap of %s to be resolved".formatted(slot),

@@ -190,7 +190,7 @@ final class TortureRun implements AutoCloseable {
         if (setup.hasSubscriber()) {
             selfTest.changeSubscriber(subscribe(new SubscriptionConsumer(gateway, members)), gateway);
         }
-        var undetected = selfTest.run(setup.mode());
+        var undetected = selfTest.run(setup);
         return new TortureVerdict(setup, 0, ledger.count(), 0, 0, 0, 0, undetected, 0);
     }
 

@@ -39,8 +39,10 @@ final class LeaderAttempt {
 
     /** Sends the request on the calling thread, and polls the others while its reply is overdue. */
     RaftReply run(List<HostPort> others) throws IOException {
-        others.forEach(other -> Thread.startVirtualThread(() -> poll(other)));
+        Future<?> polls = connections.schedule(
+                () -> others.forEach(other -> Thread.startVirtualThread(() -> poll(other))), POLL_START_DELAY);
         reply.run();
+        polls.cancel(false);
         ended.countDown();
         if (reply.isCancelled()) {
             // Cancelling the request has interrupted this thread. Clear the flag, so that the next request is not
@@ -64,7 +66,7 @@ final class LeaderAttempt {
 
     private void poll(HostPort other) {
         try {
-            for (Duration wait = POLL_START_DELAY;
+            for (Duration wait = Duration.ZERO;
                     !ended.await(wait.toNanos(), TimeUnit.NANOSECONDS);
                     wait = POLL_INTERVAL) {
                 if (connections.send(other, leaderCheck) instanceof RaftReply.Done) {

@@ -28,8 +28,12 @@ final class ConnectionTimeouts implements AutoCloseable {
 
     /** Closes the connection after the timeout, unless the caller closes the returned object first. */
     RunningTimeout closeAfter(Closeable connection, Duration timeLimit) {
-        return new RunningTimeout(
-                scheduler.schedule(() -> close(connection), timeLimit.toNanos(), TimeUnit.NANOSECONDS));
+        return new RunningTimeout(schedule(() -> close(connection), timeLimit));
+    }
+
+    /** Runs a task that does not block, unless the caller cancels it first. */
+    ScheduledFuture<?> schedule(Runnable task, Duration delay) {
+        return scheduler.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Closes a connection, and ignores a failure to do so. */

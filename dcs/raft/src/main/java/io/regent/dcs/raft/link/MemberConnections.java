@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -54,6 +55,11 @@ public final class MemberConnections implements AutoCloseable {
             }
         }
         return send(open(member, budget, idleConnections), raftRequest, budget, idleConnections);
+    }
+
+    /** Runs a task that does not block on the timer of these connections, unless the caller cancels it first. */
+    public Future<?> schedule(Runnable task, Duration delay) {
+        return connectionTimeouts.schedule(task, delay);
     }
 
     private RaftReply send(

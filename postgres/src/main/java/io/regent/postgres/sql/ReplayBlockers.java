@@ -5,6 +5,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,13 +65,12 @@ public final class ReplayBlockers implements AutoCloseable {
     private final Purpose purpose;
     private final PostgresSettings settings;
     private final BooleanSupplier titleShowsConflict;
-    private final Thread thread;
+    private final CountDownLatch closed = new CountDownLatch(1);
 
     private ReplayBlockers(Purpose purpose, PostgresSettings settings, BooleanSupplier titleShowsConflict) {
         this.purpose = purpose;
         this.settings = settings;
         this.titleShowsConflict = titleShowsConflict;
-        this.thread = Thread.ofVirtual().name("replay blockers").unstarted(this::watch);
     }
 
     /**
@@ -80,19 +81,19 @@ public final class ReplayBlockers implements AutoCloseable {
     public static ReplayBlockers startTerminating(
             Purpose purpose, PostgresSettings settings, BooleanSupplier titleShowsConflict) {
         var blockers = new ReplayBlockers(purpose, settings, titleShowsConflict);
-        blockers.thread.start();
+        Thread.ofVirtual().name("replay blockers").start(blockers::watch);
         return blockers;
     }
 
+    /** Lets a running check finish. An interrupt would close its connection, and the sessions that it has just terminated would not be logged. */
     @Override
     public void close() {
-        thread.interrupt();
+        closed.countDown();
     }
 
     private void watch() {
         try {
-            while (true) {
-                Thread.sleep(CHECK_INTERVAL);
+            while (!closed.await(CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
                 terminateAndLog();
             }
         } catch (InterruptedException e) {

@@ -160,9 +160,8 @@ final class InvariantSelfTest {
         standby.agent().start();
         if (keepsCommits) {
             expect(
-                    awaitCondition(() -> cluster.operator().table().output().contains(standby + " stays stopped")),
+                    cluster.operator().rejoinIfAdvised(standby),
                     "that the second primary is stopped, and keeps its commits");
-            cluster.operator().rejoin(standby);
         }
         expect(clusterHealth.await(log.now(), REPAIR_TIMEOUT).isPresent(), "that the cluster is well again");
     }

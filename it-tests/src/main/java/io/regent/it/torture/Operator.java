@@ -29,7 +29,7 @@ final class Operator {
 
     private static final String WAIT_LIMIT = "60";
     private static final Duration RESUME_TIMEOUT = Duration.ofSeconds(90);
-    private static final Duration REINIT_ADVICE_TIMEOUT = Duration.ofSeconds(150);
+    private static final Duration ADVICE_TIMEOUT = Duration.ofSeconds(150);
     /** The time that the members need to read a new setting, and to report a pending restart. */
     private static final Duration PROPAGATION_DELAY = Duration.ofSeconds(6);
 
@@ -90,7 +90,7 @@ final class Operator {
     void reinitIfAdvised(Host member) {
         var streams = Pattern.compile("\\| %s .*\\| streaming".formatted(member));
         var advised = Pattern.compile("%s\\b.*regentctl reinit".formatted(member));
-        double end = log.now() + REINIT_ADVICE_TIMEOUT.toSeconds();
+        double end = log.now() + ADVICE_TIMEOUT.toSeconds();
         while (log.now() < end) {
             // The member key from before the fault expires meanwhile.
             LockSupport.parkNanos(PROPAGATION_DELAY.toNanos());
@@ -104,6 +104,18 @@ final class Operator {
                 return;
             }
         }
+    }
+
+    /** Watches {@code list} until it says that the member keeps commits, and discards them. Returns whether it did. */
+    boolean rejoinIfAdvised(Host member) {
+        double end = log.now() + ADVICE_TIMEOUT.toSeconds();
+        while (log.now() < end) {
+            LockSupport.parkNanos(PROPAGATION_DELAY.toNanos());
+            if (table().output().contains(member + " stays stopped")) {
+                return succeeds("rejoin", member.toString(), "--force");
+            }
+        }
+        return false;
     }
 
     void pause() {
@@ -179,11 +191,6 @@ final class Operator {
             var result = run("switchover", "--leader", leader.toString(), "--force");
             return RESULT.matcher(result.output()).find() || result.output().contains("is not the leader");
         });
-    }
-
-    /** Discards the commits that only this member has. */
-    void rejoin(Host member) {
-        WaitFor.until(member + " to rejoin", RESUME_TIMEOUT, () -> succeeds("rejoin", member.toString(), "--force"));
     }
 
     void resolveSlot(String slot) {

@@ -49,8 +49,23 @@ public final class LeaseChoice {
                 .orElse(cluster.timing());
     }
 
-    /** The part of a short lease's DCS timeout that is set aside for the failsafe check. */
+    /**
+     * How long before {@code loop_wait + retry_timeout} the leader of a short lease stops waiting for the DCS, and begins the failsafe check. On an
+     * overloaded host the check begins late and takes half a second.
+     */
+    public Duration failsafeHeadStart(ClusterSettings cluster) {
+        return timeoutGivenUpForFailsafe(cluster).dividedBy(2);
+    }
+
+    /**
+     * The time for the failsafe check and a last renewal. It ends earlier than the DCS timeout without failsafe mode, so that a busy agent still
+     * extends its fence timer in time.
+     */
     public Duration failsafeReserve(ClusterSettings cluster) {
+        return timeoutGivenUpForFailsafe(cluster).multipliedBy(4).dividedBy(3);
+    }
+
+    private Duration timeoutGivenUpForFailsafe(ClusterSettings cluster) {
         return cluster.shortLease()
                 .filter(_ -> shortLeaseAllowed)
                 .map(lease -> lease.timing(false, usesWatchdog)

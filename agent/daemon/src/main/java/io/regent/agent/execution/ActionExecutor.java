@@ -31,6 +31,7 @@ import io.regent.postgres.wal.Lsn;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -182,17 +183,22 @@ public final class ActionExecutor implements Performer {
 
     private View runFailsafeRound(SortedMap<MemberName, String> voters, View view) {
         long roundStart = agentComponents.clocks().monotonic().nanos();
-        Supplier<FailsafeVotes> round = failsafe.ask(voters, view, leadership.until());
-        FailsafeVotes votes = round.get();
+        FailsafePoll.OpenRound round =
+                failsafe.begin(voters, view, leadership.until()).orElse(null);
+        if (round == null) {
+            return view.with(new FailsafeVotes.Refused(new TreeMap<>()));
+        }
+        FailsafeVotes votes = round.votes();
         if (votes instanceof FailsafeVotes.Refused) {
             LiveSettings settings = agentComponents.settings();
-            Optional<Lease> renewed =
-                    leadership.renewAfterFailsafe(view, settings.leaseChoice().failsafeReserve(settings.cluster()));
+            Duration reserve = settings.leaseChoice().failsafeReserve(settings.cluster());
+            Deadline end = leadership.endOfReserve(reserve);
+            Optional<Lease> renewed = leadership.renewAfterFailsafe(view, reserve);
             if (renewed.isPresent()) {
                 return view.with(renewed.orElseThrow()).with(new FailsafeVotes.Superseded());
             }
-            // Busy members may have responded during that attempt. They cannot revive a lease that the DCS has refused.
-            votes = leadership.isHeld() ? round.get() : votes;
+            // Busy members get the rest of the reserve. They cannot revive a lease that the DCS has refused.
+            votes = leadership.isHeld() ? round.lateVotes(end) : votes;
         }
         if (votes instanceof FailsafeVotes.Accepted(Deadline until, var _)) {
             leadership.extendByFailsafe(until, view, roundStart);

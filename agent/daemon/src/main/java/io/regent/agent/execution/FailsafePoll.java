@@ -49,36 +49,55 @@ public final class FailsafePoll {
         this.client = client;
     }
 
+    /** A round whose requests stay open until fencing. */
+    final class OpenRound {
+
+        private final FailsafeRound round;
+        private final SortedMap<MemberName, TimeLimitedCall<FailsafeAnswer>> requests = new TreeMap<>();
+
+        private OpenRound(SortedMap<MemberName, String> voters, FailsafeCaller body, FailsafeRound round) {
+            this.round = round;
+            MemberApi api = client.get();
+            voters.forEach((name, url) ->
+                    requests.put(name, TimeLimitedCall.start(clock, () -> answer(api, url, body, round))));
+        }
+
+        /** Waits for at most half of the time that was left before fencing. */
+        FailsafeVotes votes() {
+            return votesBy(Deadline.after(round.sent(), round.responseTimeout()));
+        }
+
+        /** Waits again, unless a member has failed the round for good. */
+        FailsafeVotes lateVotes(Deadline end) {
+            boolean mayPass = requests.values().stream()
+                    .allMatch(call -> !call.hasEnded() || answerOf(call) instanceof FailsafeAnswer.Accepted);
+            return votesBy(mayPass ? end : new Deadline(clock.nanos()));
+        }
+
+        private FailsafeVotes votesBy(Deadline end) {
+            var answers = new TreeMap<MemberName, FailsafeAnswer>();
+            requests.forEach((name, call) -> {
+                var _ = call.endsWithin(end.leftAt(clock.nanos()));
+                answers.put(name, answerOf(call));
+            });
+            return round.evaluate(answers, clock.nanos());
+        }
+
+        private static FailsafeAnswer answerOf(TimeLimitedCall<FailsafeAnswer> call) {
+            var timedOut = new FailsafeAnswer.NoFailsafeResponse("timed out");
+            return call.hasEnded() ? call.resultWithin(Duration.ZERO, timedOut) : timedOut;
+        }
+    }
+
     /**
-     * Runs one failsafe round. It waits for at most half of the time left before fencing, but its requests stay open until then.
+     * Begins a failsafe round; empty if the fencing deadline has passed.
      *
      * @param voters the REST API URL of each member
      * @param until the expiry of the last confirmed lease
-     * @return the result by the responses that have arrived when it is called; it does not block
      */
-    Supplier<FailsafeVotes> ask(SortedMap<MemberName, String> voters, View view, Optional<Deadline> until) {
+    Optional<OpenRound> begin(SortedMap<MemberName, String> voters, View view, Optional<Deadline> until) {
         return FailsafeRound.begin(until, view.settings(), clock.nanos())
-                .map(round -> ask(voters, requestBody(view), round))
-                .orElse(() -> new FailsafeVotes.Refused(new TreeMap<>()));
-    }
-
-    private Supplier<FailsafeVotes> ask(
-            SortedMap<MemberName, String> voters, FailsafeCaller body, FailsafeRound round) {
-        MemberApi api = client.get();
-        Deadline end = Deadline.after(round.sent(), round.responseTimeout());
-        var requests = new TreeMap<MemberName, TimeLimitedCall<FailsafeAnswer>>();
-        voters.forEach((name, url) ->
-                requests.put(name, TimeLimitedCall.start(clock, () -> answer(api, url, body, round))));
-        for (TimeLimitedCall<FailsafeAnswer> call : requests.values()) {
-            var _ = call.endsWithin(end.leftAt(clock.nanos()));
-        }
-        return () -> {
-            var timedOut = new FailsafeAnswer.NoFailsafeResponse("timed out");
-            var answers = new TreeMap<MemberName, FailsafeAnswer>();
-            requests.forEach((name, call) ->
-                    answers.put(name, call.hasEnded() ? call.resultWithin(Duration.ZERO, timedOut) : timedOut));
-            return round.evaluate(answers, clock.nanos());
-        };
+                .map(round -> new OpenRound(voters, requestBody(view), round));
     }
 
     /**

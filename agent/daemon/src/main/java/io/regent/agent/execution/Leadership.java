@@ -206,6 +206,11 @@ public final class Leadership {
                 : Optional.empty();
     }
 
+    /** When the time ends that was reserved for a failsafe round. Call it before the last renewal, whose refusal cancels the reserve. */
+    Deadline endOfReserve(Duration reserve) {
+        return Deadline.after(clock.nanos(), dcs.leftOf(reserve).orElse(Duration.ZERO));
+    }
+
     /** Tries to acquire the vacant lease. */
     Lease acquire(View view) {
         long sent = clock.nanos();

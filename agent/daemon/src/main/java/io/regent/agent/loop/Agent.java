@@ -108,7 +108,10 @@ public class Agent implements AutoCloseable {
         this.postgres = environment.postgres();
         LeaseTiming timing = settings.lease();
         this.dcs = new TimeLimitedDcs(
-                environment.dcs(), clock, () -> settings.lease().loopWait(), timing.retryTimeout());
+                environment.dcs(),
+                clock,
+                () -> settings.lease().loopWait().minus(settings.leaseChoice().failsafeHeadStart(settings.cluster())),
+                timing.retryTimeout());
         this.cycleTimer = new CycleTimer(clock);
         this.components = new AgentComponents(
                 settings,

@@ -55,7 +55,7 @@ public final class TimeLimitedDcs implements Dcs {
     private volatile boolean isShuttingDown;
 
     /**
-     * @param loopWait the current {@code loop_wait}
+     * @param loopWait the current {@code loop_wait}, less the head start of a failsafe check
      * @param retryTimeout the initial timeout, until {@link #setTimeout} changes it
      */
     public TimeLimitedDcs(Dcs delegate, MonotonicClock clock, Supplier<Duration> loopWait, Duration retryTimeout) {
@@ -81,15 +81,20 @@ public final class TimeLimitedDcs implements Dcs {
 
     /** Makes one request that may last until {@code reserve} after the demotion is due. Empty if none of that time is left. */
     public <T> Optional<T> withExtendedDeadline(Duration reserve, Supplier<T> request) {
-        extendedTimeout = demotionDue
-                .filter(_ -> reserve.isPositive())
-                .map(due -> due.leftAt(clock.nanos()).plus(reserve))
-                .filter(Duration::isPositive);
+        extendedTimeout = leftOf(reserve);
         try {
             return extendedTimeout.map(_ -> request.get());
         } finally {
             extendedTimeout = Optional.empty();
         }
+    }
+
+    /** The time until {@code reserve} after the demotion is due; empty if none is left. */
+    public Optional<Duration> leftOf(Duration reserve) {
+        return demotionDue
+                .filter(_ -> reserve.isPositive())
+                .map(due -> due.leftAt(clock.nanos()).plus(reserve))
+                .filter(Duration::isPositive);
     }
 
     /** The agent is shutting down: from now on an unreachable DCS gets only the minimum timeout. */

@@ -102,7 +102,7 @@ class FailsafeScenariosTest {
         });
     }
 
-    /** A saturated disk stalls the DCS and slows the members at once. Each response takes more than half of the time that is left until fencing. */
+    /** A saturated disk stalls the DCS and slows the members at once. Each response takes 1.2 s, a quarter of the lease. */
     @Test
     void a_leader_outlasts_a_hanging_dcs_while_busy_members_accept_the_failsafe_check_late() {
         var busy = new AtomicBoolean();
@@ -119,7 +119,7 @@ class FailsafeScenariosTest {
 
             @Override
             public Duration distance(MemberName one, MemberName other) {
-                return Duration.ofMillis(busy.get() ? 300 : 0);
+                return Duration.ofMillis(busy.get() ? 600 : 0);
             }
         };
         Play.play(wiring, stage -> {

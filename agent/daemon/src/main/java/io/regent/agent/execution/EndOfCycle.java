@@ -10,14 +10,17 @@ import io.regent.agent.member.PublishedStatus;
 import io.regent.agent.member.PublishedTags;
 import io.regent.agent.view.BackgroundWork;
 import io.regent.agent.view.DcsView;
+import io.regent.agent.view.FailsafeVotes;
 import io.regent.agent.view.Lease;
 import io.regent.agent.view.View;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.FailoverRequest;
+import io.regent.dcs.MemberData;
 import io.regent.dcs.Tags;
 import io.regent.postgres.WorkProgress;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,16 +143,21 @@ final class EndOfCycle {
 
     /**
      * Performs the writes that end the cycle. If the DCS was unreachable in this cycle, only the replication slots are
-     * maintained.
+     * maintained. A primary that the failsafe check has confirmed also writes its member key if the DCS has served a read.
      */
     private void writeToDcs(
             View view, Decision decision, EndOfCycleTasks tasks, Tags tags, Optional<WorkProgress> progress) {
         dcsOutageLog.logChanges(view);
-        if (view.dcs() instanceof DcsView.Seen && !(view.lease() instanceof Lease.Unknown)) {
-            writes.writeDue(
-                    view, tasks, memberKey.of(view, tags, progress, MemberKey.Announcement.after(view, decision)));
-        } else {
-            writes.maintainSlots(view, tasks);
+        Supplier<MemberData> key =
+                () -> memberKey.of(view, tags, progress, MemberKey.Announcement.after(view, decision));
+        boolean wasRead = view.dcs() instanceof DcsView.Seen;
+        if (wasRead && !(view.lease() instanceof Lease.Unknown)) {
+            writes.writeDue(view, tasks, key.get());
+            return;
+        }
+        writes.maintainSlots(view, tasks);
+        if (wasRead && view.answers().votes() instanceof FailsafeVotes.Accepted) {
+            writes.publishMemberKey(view, key.get());
         }
     }
 

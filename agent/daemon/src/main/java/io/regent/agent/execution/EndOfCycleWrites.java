@@ -115,7 +115,7 @@ final class EndOfCycleWrites {
         return last;
     }
 
-    /** Writes the member key before the end of the HA cycle. */
+    /** Writes only the member key. */
     WriteAnswer publishMemberKey(View view, MemberData key) {
         return writeMemberKey(view, DcsValueFormat.member(key));
     }

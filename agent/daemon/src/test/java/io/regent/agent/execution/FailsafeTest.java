@@ -89,6 +89,20 @@ class FailsafeTest extends PerformerUnderTest {
         assertThat(view.answers().votes()).isInstanceOf(FailsafeVotes.Accepted.class);
     }
 
+    /** An overloaded DCS can time out on one renewal after another. The primary would then vanish from all reports. */
+    @Test
+    void a_leader_in_failsafe_mode_writes_its_member_key_if_the_dcs_has_served_a_read() {
+        node.postgres.is(Samples.primary(1));
+        View unconfirmed = given.leading().with(new Lease.Unknown("timed out"));
+        node.member("node-1", "{}");
+
+        given.finish(unconfirmed);
+        assertThat(node.key("members/node-1")).contains("{}");
+
+        given.finish(unconfirmed.with(new FailsafeVotes.Accepted(Deadline.after(node.clock.nanos(), TTL))));
+        assertThat(node.key("members/node-1")).get().asString().contains("\"role\":\"primary\"");
+    }
+
     @Test
     void the_request_says_who_asks_and_where_its_slots_are() throws IOException {
         ask(Map.of("node-2", url(200, "Accepted")), silent());

@@ -14,6 +14,7 @@ import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.server.PostgresTools;
 import io.regent.postgres.sql.LeaderProbe;
 import io.regent.postgres.sql.Queries;
+import io.regent.postgres.sql.RemoteWal;
 import io.regent.postgres.sql.RewindReadiness;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
@@ -106,10 +107,10 @@ public record DivergenceCheck(PostgresSettings settings) {
         if (control.isEmpty()) {
             return new DataEvidence.OwnWal.Unknown("the local control file cannot be read");
         }
-        try {
+        try (RemoteWal wal = new LeaderProbe(settings).walOf(leader)) {
             Optional<WalPosition> end = new WalEndFinder(new DataDirectory(settings.dataDir()), fields.get()).end();
             return end.isPresent()
-                    ? ownWal(leader, end.get(), control.get(), fields.get())
+                    ? ownWal(wal, end.get(), control.get(), fields.get())
                     : new DataEvidence.OwnWal.Unknown("the end of the local WAL was not found");
         } catch (IOException | UncheckedIOException e) {
             return new DataEvidence.OwnWal.Unknown(ErrorText.of(e));
@@ -119,9 +120,9 @@ public record DivergenceCheck(PostgresSettings settings) {
     }
 
     /** The leader is queried after the local WAL was read, so a standby that streams is never found to be ahead. */
-    private DataEvidence.OwnWal ownWal(Upstream leader, WalPosition end, ControlData control, ControlFields fields)
+    private DataEvidence.OwnWal ownWal(RemoteWal leader, WalPosition end, ControlData control, ControlFields fields)
             throws SQLException {
-        LeaderProbe.WalState leaderState = new LeaderProbe(settings).inspectWal(leader);
+        LeaderProbe.WalState leaderState = leader.inspect();
         if (!leaderState.system().equals(control.system())) {
             return new DataEvidence.OwnWal.Unknown(
                     "the leader has a different system identifier, " + leaderState.system());
@@ -164,10 +165,10 @@ public record DivergenceCheck(PostgresSettings settings) {
     }
 
     private Divergence compare(LocalWalEnd local, Upstream server, ControlData control, ControlFields fields) {
-        try {
-            LeaderProbe.WalState leaderState = new LeaderProbe(settings).inspectWal(server);
+        try (RemoteWal wal = new LeaderProbe(settings).walOf(server)) {
+            LeaderProbe.WalState leaderState = wal.inspect();
             return leaderState.system().equals(control.system())
-                    ? compare(local, server, leaderState, fields.segmentBytes())
+                    ? compare(local, wal, leaderState, fields.segmentBytes())
                     : new Divergence.Inconclusive(
                             "the leader has a different system identifier, " + leaderState.system());
         } catch (SQLException | LeaderReadFailure e) {
@@ -175,7 +176,8 @@ public record DivergenceCheck(PostgresSettings settings) {
         }
     }
 
-    private Divergence compare(LocalWalEnd local, Upstream leader, LeaderProbe.WalState leaderState, int segmentBytes) {
+    private Divergence compare(
+            LocalWalEnd local, RemoteWal leader, LeaderProbe.WalState leaderState, int segmentBytes) {
         WalPosition end = local.position();
         Optional<TimelineHistory> localHistory = new DataDirectory(settings.dataDir()).history(end.timeline());
         Divergence byHistory = DivergenceRule.compare(local, localHistory, leaderState.history());
@@ -208,12 +210,12 @@ public record DivergenceCheck(PostgresSettings settings) {
         };
     }
 
-    private WalComparison walComparison(Upstream leader, int segmentBytes) {
+    private WalComparison walComparison(RemoteWal leader, int segmentBytes) {
         return new WalComparison(
                 (from, bytes) -> new DataDirectory(settings.dataDir()).readWal(from, bytes, segmentBytes),
                 (from, bytes) -> {
                     try {
-                        return new LeaderProbe(settings).read(leader, from, bytes);
+                        return leader.read(from, bytes);
                     } catch (SQLException e) {
                         throw new LeaderReadFailure(e);
                     }

@@ -4,6 +4,7 @@ import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.RepositoryReader;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.sql.LeaderProbe;
+import io.regent.postgres.sql.RemoteWal;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.TimelineHistory;
 import io.regent.postgres.wal.WalPosition;
@@ -25,8 +26,10 @@ public record UpstreamWal(LeaderProbe probe, Upstream server, TimelineHistory hi
      */
     public static UpstreamWal of(PostgresSettings settings, Upstream server) throws SQLException {
         var probe = new LeaderProbe(settings);
-        LeaderProbe.WalState state = probe.inspectWal(server);
-        return new UpstreamWal(probe, server, state.history(), state.end(), probe.segmentBytes(server));
+        try (RemoteWal wal = probe.walOf(server)) {
+            LeaderProbe.WalState state = wal.inspect();
+            return new UpstreamWal(probe, server, state.history(), state.end(), wal.segmentBytes());
+        }
     }
 
     /** The segment with this number in the server's timeline history. */
@@ -38,7 +41,7 @@ public record UpstreamWal(LeaderProbe probe, Upstream server, TimelineHistory hi
     boolean hasRemoved(long number) throws SQLException {
         var start = new Lsn(number * segmentBytes);
         var firstByte = new WalPosition(history.at(new Lsn(start.position() + 1)), start);
-        return end.isAfter(start) && probe.read(server, firstByte, 1).isEmpty();
+        return end.isAfter(start) && probe.walOf(server).read(firstByte, 1).isEmpty();
     }
 
     @Override

@@ -12,10 +12,7 @@ import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
 import io.regent.postgres.wal.TimelineHistory;
 import io.regent.postgres.wal.WalPosition;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
@@ -82,13 +79,14 @@ public record LeaderProbe(PostgresSettings settings) {
      * @throws SQLException if the server is unreachable or returns an error
      */
     public WalState inspectWal(Upstream leader) throws SQLException {
-        try (var sqlSession =
-                Sessions.replication(leader, settings.authentication().replication(), QUERY_TIMEOUT)) {
-            var probe = new ReplicationProbe(sqlSession);
-            ReplicationProbe.Identity identity = probe.identify();
-            WalPosition position = identity.position();
-            return new WalState(identity.system(), probe.history(position.timeline()), position.lsn());
+        try (RemoteWal wal = walOf(leader)) {
+            return wal.inspect();
         }
+    }
+
+    /** A reader of the server's WAL. It connects at its first use. */
+    public RemoteWal walOf(Upstream server) {
+        return new RemoteWal(server, settings.authentication().replication(), QUERY_TIMEOUT);
     }
 
     /**
@@ -218,42 +216,6 @@ public record LeaderProbe(PostgresSettings settings) {
     /** Finds out which password the server accepts, for each role that has two because of a password rotation. */
     public void learnPasswords(Upstream server, List<Credentials> roles) {
         roles.stream().filter(role -> role.nextPassword().isPresent()).forEach(role -> wrongPassword(server, role));
-    }
-
-    /**
-     * Reads this many bytes of the server's WAL over the replication protocol, starting at a position.
-     *
-     * @return empty if the server has already removed that WAL
-     * @throws SQLException if the server is unreachable or returns an error
-     */
-    public Optional<byte[]> read(Upstream leader, WalPosition from, int bytes) throws SQLException {
-        var wal = new ByteArrayOutputStream();
-        try {
-            return copyWal(leader, from, bytes, wal) ? Optional.of(wal.toByteArray()) : Optional.empty();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    /**
-     * The size of the server's WAL segments, in bytes.
-     *
-     * @throws SQLException if the server is unreachable or returns an error
-     */
-    public int segmentBytes(Upstream server) throws SQLException {
-        try (var sqlSession =
-                Sessions.replication(server, settings.authentication().replication(), QUERY_TIMEOUT)) {
-            return new ReplicationProbe(sqlSession).segmentBytes();
-        }
-    }
-
-    /** Like {@link #read}, into a stream; false when the server does not have that WAL any more. */
-    public boolean copyWal(Upstream leader, WalPosition from, int bytes, OutputStream to)
-            throws SQLException, IOException {
-        try (var sqlSession =
-                Sessions.replication(leader, settings.authentication().replication(), QUERY_TIMEOUT)) {
-            return new ReplicationProbe(sqlSession).copyWal(from, bytes, to);
-        }
     }
 
     /** Why the upstream would not stream WAL from this position, with its error message; empty if it would, or has no newer WAL yet. */

@@ -40,7 +40,7 @@ record LiveServers(List<Server> servers, List<String> failures) {
                 return false;
             }
             try (OutputStream stream = Files.newOutputStream(file)) {
-                if (!probe.copyWal(address, new WalPosition(segment.timeline(), start), (int) bytes, stream)) {
+                if (!probe.walOf(address).copy(new WalPosition(segment.timeline(), start), (int) bytes, stream)) {
                     return false;
                 }
             }

@@ -1,10 +1,12 @@
 package io.regent.agent.observation;
 
 import io.regent.agent.clock.MachineClock;
+import io.regent.dcs.Deadline;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /** Checks whether a standby that does not stream waits for WAL that its upstream has removed. Its thread starts with the first such standby. */
@@ -12,10 +14,15 @@ public final class RemovedWalProbe extends RepeatedProbe {
 
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(2);
 
+    /** How long after the end of streaming the upstream is left alone. In a switchover it is being promoted then, and the check would slow it down. */
+    private static final Duration DELAY_AFTER_STREAMING = Duration.ofSeconds(2);
+
     private final BooleanSupplier needsRemovedWal;
     private final BooleanSupplier selfRepair;
     private volatile boolean notStreaming;
     private volatile boolean removed;
+    private Optional<Deadline> firstCheckAt = Optional.empty();
+    private boolean wasUpToDate;
 
     /** @param selfRepair whether the setting is on; without it nobody acts on the result, so nothing is probed */
     public RemovedWalProbe(MachineClock clock, BooleanSupplier needsRemovedWal, BooleanSupplier selfRepair) {
@@ -31,7 +38,13 @@ public final class RemovedWalProbe extends RepeatedProbe {
 
     /** Sets the state that the HA cycle has observed, and returns the latest result. Only the HA loop's thread calls it. */
     boolean isRemoved(PostgresState seen) {
-        notStreaming = selfRepair.getAsBoolean() && isStandbyWithoutStream(seen);
+        if (wasUpToDate) {
+            firstCheckAt = Optional.of(Deadline.after(clock.nanos(), DELAY_AFTER_STREAMING));
+        }
+        wasUpToDate = seen instanceof PostgresState.Running && !isStandbyWithoutStream(seen);
+        notStreaming = selfRepair.getAsBoolean()
+                && isStandbyWithoutStream(seen)
+                && firstCheckAt.map(due -> due.passedAt(clock.nanos())).orElse(true);
         if (notStreaming) {
             start();
         }

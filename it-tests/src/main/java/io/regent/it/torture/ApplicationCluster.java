@@ -196,8 +196,14 @@ final class ApplicationCluster implements AutoCloseable {
         WaitFor.until(
                 "the members to settle",
                 WaitFor.WAIT_LIMIT,
-                () -> log.now() > lastAgentStart + SETTLING_TIME && countsAllVoters());
+                () -> log.now() > lastAgentStart + SETTLING_TIME && countsAllVoters() && hasAllQuorumStandbys());
         return awaitHealthy();
+    }
+
+    /** Patroni names its quorum standbys some HA cycles after they stream, and promotes none before that. */
+    private boolean hasAllQuorumStandbys() {
+        Stream<String> rows = ctl("list").lines();
+        return rows.filter(row -> row.contains("| Quorum Standby")).count() == members.size() - 1;
     }
 
     private boolean countsAllVoters() {

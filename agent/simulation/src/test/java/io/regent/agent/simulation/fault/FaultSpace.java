@@ -164,14 +164,13 @@ public final class FaultSpace {
     private Fault ofPart(Duration lasting) {
         MemberPart part = chance.oneOf(List.of(MemberPart.values()));
         Failure failure = chance.oneOf(List.of(Failure.values()));
-        Set<Effect> effects =
-                switch (part) {
-                    case DISK -> Set.of(Effect.HITS_DISK);
-                    case REMOTE_SESSIONS -> Set.of(Effect.CUTS_CLIENTS);
-                    case COMMITS -> failure == Failure.ERRORS ? Set.of(Effect.HITS_DISK) : Set.of();
-                    case AGENT, HA_LOOP -> failure == Failure.ERRORS ? Set.of(Effect.KILLS_AGENT) : Set.of();
-                    default -> Set.of();
-                };
+        Set<Effect> effects = switch (part) {
+            case DISK -> Set.of(Effect.HITS_DISK);
+            case REMOTE_SESSIONS -> Set.of(Effect.CUTS_CLIENTS);
+            case COMMITS -> failure == Failure.ERRORS ? Set.of(Effect.HITS_DISK) : Set.of();
+            case AGENT, HA_LOOP -> failure == Failure.ERRORS ? Set.of(Effect.KILLS_AGENT) : Set.of();
+            default -> Set.of();
+        };
         return new Fault(part + " " + failure, effects, () -> fail(part, failure, lasting));
     }
 

@@ -3,7 +3,6 @@ package io.regent.agent.simulation;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.engine.Chance;
 import io.regent.agent.simulation.fault.FaultSpace;
-import io.regent.agent.simulation.fault.FaultSpace.Effect;
 import io.regent.agent.simulation.oracle.Oracle;
 import io.regent.agent.simulation.world.SimulatedClient;
 import io.regent.agent.simulation.world.SimulatedNode;
@@ -75,15 +74,8 @@ record OneHostHistory(DefaultCluster cluster, long seed) {
     }
 
     private static Duration bound(List<FaultSpace.Fault> faults, World world) {
-        List<Effect> effects =
-                faults.stream().flatMap(fault -> fault.effects().stream()).toList();
-        // If two members cannot open a session to each other, neither can tell which of them is cut off.
-        if (world.nodes().size() == 2
-                && effects.containsAll(List.of(Effect.CUTS_CLIENTS, Effect.BLOCKS_OUTBOUND_SESSIONS))) {
-            return LONGEST_FAULT.plus(BOUND);
-        }
-        Duration usual = effects.contains(Effect.HITS_DISK) ? DISK_BOUND : BOUND;
-        boolean restartsAgent = faults.size() > 1 && effects.contains(Effect.KILLS_AGENT);
+        Duration usual = faults.stream().anyMatch(FaultSpace.Fault::ofDisk) ? DISK_BOUND : BOUND;
+        boolean restartsAgent = faults.size() > 1 && faults.stream().anyMatch(FaultSpace.Fault::killsAgent);
         boolean awaitsAcknowledgements =
                 world.rulesFired().keySet().containsAll(List.of(Rule.LEAD_IN_FAILSAFE_MODE, Rule.FAILSAFE_REFUSED));
         return restartsAgent || awaitsAcknowledgements ? usual.plus(TTL) : usual;

@@ -10,10 +10,8 @@ import io.regent.agent.simulation.world.SimulatedNetwork.Trouble;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.World;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -25,17 +23,10 @@ public final class FaultSpace {
     /**
      * A fault that was drawn.
      *
+     * @param ofDisk whether the longer bound for a hung or full disk applies
      * @param begin lets it happen; it ends by itself
      */
-    public record Fault(String description, Set<Effect> effects, Runnable begin) {}
-
-    /** What a fault does that changes the bound, alone or with another fault. */
-    public enum Effect {
-        HITS_DISK,
-        KILLS_AGENT,
-        CUTS_CLIENTS,
-        BLOCKS_OUTBOUND_SESSIONS
-    }
+    public record Fault(String description, boolean ofDisk, boolean killsAgent, Runnable begin) {}
 
     private enum Direction {
         INBOUND,
@@ -105,14 +96,7 @@ public final class FaultSpace {
                         packets,
                         others.stream().map(SimulatedNode::name).toList(),
                         clients ? " and clients" : "");
-        Set<Effect> effects = EnumSet.noneOf(Effect.class);
-        if (clients) {
-            effects.add(Effect.CUTS_CLIENTS);
-        }
-        if (ports.contains(Port.POSTGRES) && direction != Direction.INBOUND && packets != Packets.SLOW) {
-            effects.add(Effect.BLOCKS_OUTBOUND_SESSIONS);
-        }
-        return new Fault(description, effects, () -> {
+        return new Fault(description, false, false, () -> {
             ports.forEach(port -> block(direction, others, port, packets, lasting));
             if (dcs) {
                 happen(dcsFault(direction, packets), lasting);
@@ -164,14 +148,9 @@ public final class FaultSpace {
     private Fault ofPart(Duration lasting) {
         MemberPart part = chance.oneOf(List.of(MemberPart.values()));
         Failure failure = chance.oneOf(List.of(Failure.values()));
-        Set<Effect> effects = switch (part) {
-            case DISK -> Set.of(Effect.HITS_DISK);
-            case REMOTE_SESSIONS -> Set.of(Effect.CUTS_CLIENTS);
-            case COMMITS -> failure == Failure.ERRORS ? Set.of(Effect.HITS_DISK) : Set.of();
-            case AGENT, HA_LOOP -> failure == Failure.ERRORS ? Set.of(Effect.KILLS_AGENT) : Set.of();
-            default -> Set.of();
-        };
-        return new Fault(part + " " + failure, effects, () -> fail(part, failure, lasting));
+        boolean ofDisk = part == MemberPart.DISK || (part == MemberPart.COMMITS && failure == Failure.ERRORS);
+        boolean killsAgent = (part == MemberPart.AGENT || part == MemberPart.HA_LOOP) && failure == Failure.ERRORS;
+        return new Fault(part + " " + failure, ofDisk, killsAgent, () -> fail(part, failure, lasting));
     }
 
     /** PostgreSQL answers a commit with an error of the host only if the disk is full. Any other such error is a crash. */

@@ -53,6 +53,8 @@ public enum ConditionType {
     READY_TO_LEAD(Effect.EVIDENCE),
     /** During an outage of the leader, this member has found that it could replicate from the other one. */
     CAN_FOLLOW(Effect.EVIDENCE),
+    /** During an outage of the leader, a witness has connected to this standby, and has not refuted that the leader is cut off. */
+    REACHED_BY_WITNESS(Effect.EVIDENCE),
     /** The leader's disk is full, and this standby's is not; the count is the free bytes on its fullest volume. */
     HAS_SPACE(Effect.EVIDENCE),
     /** New sessions have lately failed on this member's primary. */

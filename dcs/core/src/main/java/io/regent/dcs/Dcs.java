@@ -1,8 +1,10 @@
 package io.regent.dcs;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** A client of the configured DCS, for the keys and the leader lease of one cluster. */
@@ -35,6 +37,15 @@ public interface Dcs extends DcsLease, DcsKeys, AutoCloseable {
     /** The last known state of the voters; never blocks. Empty for an external DCS, and until the state is known. */
     default Optional<Quorum> quorum() {
         return Optional.empty();
+    }
+
+    /**
+     * Asks the hosts of the embedded DCS that run none of these servers to connect to their ports. Blocks for about three seconds at most.
+     *
+     * @return for each such host that responds, the members whose servers it has reached
+     */
+    default List<Set<MemberName>> connectFromWitnesses(Map<MemberName, HostPort> servers) {
+        return List.of();
     }
 
     /** Ends the watch and closes connections. Leases are left to expire. Does not throw. */

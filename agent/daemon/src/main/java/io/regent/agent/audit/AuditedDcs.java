@@ -4,6 +4,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.Dcs;
 import io.regent.dcs.DynamicConfig;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.LeaseAnswer;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
@@ -13,8 +14,10 @@ import io.regent.dcs.Versioned;
 import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.wire.ConfigText;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /**
@@ -87,6 +90,11 @@ public record AuditedDcs(Dcs delegate, AuditRecorder recorder) implements Dcs {
     @Override
     public Optional<Quorum> quorum() {
         return delegate.quorum();
+    }
+
+    @Override
+    public List<Set<MemberName>> connectFromWitnesses(Map<MemberName, HostPort> servers) {
+        return delegate.connectFromWitnesses(servers);
     }
 
     @Override

@@ -330,6 +330,7 @@ public class Agent implements AutoCloseable {
                         settings::forDecision,
                         environment.members()::get,
                         postgres,
+                        dcs,
                         environment.disk(),
                         cycleTimer::wake),
                 new ReplacedDataProbe(clock, status, environment.members()::get, cycleTimer::wake),

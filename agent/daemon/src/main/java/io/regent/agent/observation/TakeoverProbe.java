@@ -5,7 +5,9 @@ import io.regent.agent.view.Readiness;
 import io.regent.agent.view.Settings;
 import io.regent.agent.waiting.TimeLimitedCall;
 import io.regent.dcs.ConditionType;
+import io.regent.dcs.Dcs;
 import io.regent.dcs.Deadline;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberState;
@@ -16,10 +18,13 @@ import io.regent.restapi.StatusSource;
 import io.regent.restapi.client.MemberApi;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -47,6 +52,7 @@ public final class TakeoverProbe extends MemberProbe {
     private final Supplier<Settings> settings;
     private final Supplier<MemberApi> members;
     private final Postgres postgres;
+    private final Dcs dcs;
     private final DataDisk disk;
     private final Runnable wakeLoop;
     private final RemoteSessionProbe sessions;
@@ -61,6 +67,7 @@ public final class TakeoverProbe extends MemberProbe {
             Supplier<Settings> settings,
             Supplier<MemberApi> members,
             Postgres postgres,
+            Dcs dcs,
             DataDisk disk,
             Runnable wakeLoop) {
         super(
@@ -71,6 +78,7 @@ public final class TakeoverProbe extends MemberProbe {
         this.settings = settings;
         this.members = members;
         this.postgres = postgres;
+        this.dcs = dcs;
         this.disk = disk;
         this.wakeLoop = wakeLoop;
         this.sessions = new RemoteSessionProbe(clock, status, settings, postgres, wakeLoop);
@@ -115,14 +123,11 @@ public final class TakeoverProbe extends MemberProbe {
         Optional<MemberName> portBefore = blockedPort;
         Optional<Readiness> readinessBefore = readiness();
         Optional<Member> leader = leader();
-        blockedPort = leader.filter(this::needsPortCheck)
-                .filter(primary -> address(primary)
-                        .filter(server -> !postgres.isListening(server))
-                        .isPresent())
-                .map(Member::name);
+        blockedPort =
+                leader.filter(this::needsPortCheck).filter(this::hasClosedPort).map(Member::name);
         proof = leader.filter(primary -> (hasOutage(primary) || blockedPort.isPresent()) && works())
                 .map(primary -> new Proof(
-                        new Readiness(primary.name(), canFollow(primary)),
+                        readinessAfter(primary),
                         Deadline.after(clock.nanos(), super.interval().plus(CHECK_TIME))));
         if (!blockedPort.equals(portBefore) || !readiness().equals(readinessBefore)) {
             wakeLoop.run();
@@ -172,17 +177,51 @@ public final class TakeoverProbe extends MemberProbe {
         return postgres.tryConnection() instanceof ConnectionResult.Answered;
     }
 
-    private List<MemberName> canFollow(Member leader) {
+    private Readiness readinessAfter(Member leader) {
+        var canFollow = startForStandbys(leader, standby -> servesThisHost(standby, leader));
+        var closedPorts = startForStandbys(leader, standby -> isMe(leader) && hasClosedPort(standby));
+        Deadline end = Deadline.after(clock.nanos(), PEER_TIMEOUT);
+        return new Readiness(
+                leader.name(), passed(canFollow, end), passed(closedPorts, end), isReachedByWitness(leader));
+    }
+
+    private Map<MemberName, TimeLimitedCall<Boolean>> startForStandbys(Member leader, Predicate<Member> check) {
         var checks = new TreeMap<MemberName, TimeLimitedCall<Boolean>>();
         others(leader)
                 .filter(Member::isRunning)
-                .forEach(standby -> checks.put(
-                        standby.name(), TimeLimitedCall.start(clock, () -> servesThisHost(standby, leader))));
-        Deadline end = Deadline.after(clock.nanos(), PEER_TIMEOUT);
+                .forEach(
+                        standby -> checks.put(standby.name(), TimeLimitedCall.start(clock, () -> check.test(standby))));
+        return checks;
+    }
+
+    private List<MemberName> passed(Map<MemberName, TimeLimitedCall<Boolean>> checks, Deadline end) {
         return checks.entrySet().stream()
                 .filter(check -> check.getValue().resultWithin(end.leftAt(clock.nanos()), false))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    private boolean hasClosedPort(Member member) {
+        return address(member).filter(server -> !postgres.isListening(server)).isPresent();
+    }
+
+    /** If a witness connects to a port that is blocked for this host, only their link has failed, and the leader can continue alone. */
+    private boolean isReachedByWitness(Member leader) {
+        boolean isCutOff = blockedPort.isPresent() || refusesSessions(leader);
+        if (isMe(leader) || !isCutOff || isInFailsafeMode() || others(leader).anyMatch(Member::isRunning)) {
+            return false;
+        }
+        MemberName me = status.snapshot().node().name();
+        var servers = new HashMap<MemberName, HostPort>();
+        Stream.concat(
+                        Stream.of(leader),
+                        status.snapshot().dcs().lastRead().flatMap(cluster -> cluster.member(me)).stream())
+                .forEach(member -> member.address().ifPresent(address -> servers.put(member.name(), address)));
+        List<Set<MemberName>> results = dcs.connectFromWitnesses(servers);
+        return !results.isEmpty()
+                && results.stream()
+                        .allMatch(reached -> reached.contains(me)
+                                && blockedPort.filter(reached::contains).isEmpty());
     }
 
     /** The leader race also needs the answer of a standby's agent. A standby that refuses the same sessions as the leader would be no better. */

@@ -3,6 +3,7 @@ package io.regent.agent.waiting;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.Dcs;
 import io.regent.dcs.Deadline;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.LeaseAnswer;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.MonotonicClock;
@@ -12,8 +13,10 @@ import io.regent.dcs.ReadAnswer;
 import io.regent.dcs.WriteAnswer;
 import io.regent.postgres.error.ErrorText;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -154,6 +157,11 @@ public final class TimeLimitedDcs implements Dcs {
     @Override
     public Optional<Quorum> quorum() {
         return delegate.quorum();
+    }
+
+    @Override
+    public List<Set<MemberName>> connectFromWitnesses(Map<MemberName, HostPort> servers) {
+        return delegate.connectFromWitnesses(servers);
     }
 
     @Override

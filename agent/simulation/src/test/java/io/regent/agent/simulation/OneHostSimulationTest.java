@@ -7,6 +7,9 @@ import io.regent.agent.decision.Rule;
 import io.regent.agent.simulation.fault.Kind;
 import io.regent.agent.simulation.oracle.Oracle;
 import io.regent.agent.simulation.server.ServerParts;
+import io.regent.agent.simulation.world.SimulatedNetwork;
+import io.regent.agent.simulation.world.SimulatedNetwork.Port;
+import io.regent.agent.simulation.world.SimulatedNetwork.Trouble;
 import io.regent.agent.simulation.world.SimulatedNode;
 import java.time.Duration;
 import java.util.Comparator;
@@ -48,7 +51,7 @@ class OneHostSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {217, 337, 485, 620, 777, 1127})
+    @ValueSource(longs = {217, 337, 485, 620, 777, 1127, 92321, 92601})
     void a_history_that_once_exceeded_the_bound_keeps_it(long seed) {
         OneHostHistory.Result result = run(seed);
 
@@ -126,6 +129,41 @@ class OneHostSimulationTest {
                     .as(stage::story)
                     .isLessThan(OneHostHistory.BOUND);
             assertThat(stage.complaint()).as(stage::story).isEmpty();
+        }
+    }
+
+    /** The two data members see the same in each case, so only the witness can tell whether a failover helps. */
+    @ParameterizedTest
+    @CsvSource({
+        "primary, CUT, 1",
+        "primary, HUNG, 1",
+        "standby, CUT, 0",
+        "standby, HUNG, 0",
+        "neither, CUT, 0",
+        "neither, HUNG, 0"
+    })
+    void a_witness_decides_which_of_two_members_is_cut_off(String cutOff, Trouble trouble, int failovers) {
+        try (var stage = new Stage(1, 2, DefaultCluster.WITH_WITNESS, Oracle.safety())) {
+            assertThat(stage.recovers(Play.TTL)).as(stage::story).isTrue();
+            SimulatedNode primary = Play.leader(stage);
+            SimulatedNetwork network = stage.world().network();
+
+            for (SimulatedNode node : stage.world().nodes()) {
+                String port = Port.POSTGRES.of(node.name().value());
+                stage.world().nodes().stream()
+                        .filter(other -> other != node)
+                        .forEach(other -> network.trouble(other.name().value(), port, trouble));
+                if (cutOff.equals(node == primary ? "primary" : "standby")) {
+                    network.trouble(SimulatedNetwork.WITNESS.value(), port, trouble);
+                    stage.happen(Kind.CUT_FROM_CLIENTS, node.name(), Play.MINUTES);
+                }
+            }
+
+            assertThat(OneHostHistory.longestOutage(stage, () -> {}))
+                    .as(stage::story)
+                    .isLessThan(OneHostHistory.BOUND);
+            assertThat(stage.complaint()).as(stage::story).isEmpty();
+            assertThat(primary.server().primaryStops()).as(stage::story).isEqualTo(failovers);
         }
     }
 

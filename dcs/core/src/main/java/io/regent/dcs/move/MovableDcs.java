@@ -4,6 +4,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.Dcs;
 import io.regent.dcs.DcsSide;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.LeaseAnswer;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
@@ -15,6 +16,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -339,9 +341,16 @@ public final class MovableDcs implements Dcs {
 
     @Override
     public Optional<Quorum> quorum() {
-        return onlySide()
-                .or(() -> place.get().map(Place::side))
-                .flatMap(side -> clients.at(side).quorum());
+        return knownClient().flatMap(Dcs::quorum);
+    }
+
+    @Override
+    public List<Set<MemberName>> connectFromWitnesses(Map<MemberName, HostPort> servers) {
+        return knownClient().map(client -> client.connectFromWitnesses(servers)).orElse(List.of());
+    }
+
+    private Optional<Dcs> knownClient() {
+        return onlySide().or(() -> place.get().map(Place::side)).map(clients::at);
     }
 
     @Override

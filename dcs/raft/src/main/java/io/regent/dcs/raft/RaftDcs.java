@@ -6,6 +6,7 @@ import io.regent.dcs.ClusterPath;
 import io.regent.dcs.Dcs;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.GuardedChange;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.LeaseAnswer;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
@@ -25,7 +26,10 @@ import io.regent.dcs.wire.ClusterReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -126,6 +130,11 @@ final class RaftDcs implements Dcs {
     @Override
     public Optional<Quorum> quorum() {
         return quorumProbe.latest();
+    }
+
+    @Override
+    public List<Set<MemberName>> connectFromWitnesses(Map<MemberName, HostPort> servers) {
+        return WitnessCheck.results(raftMembers.sendToAll(WitnessCheck.request(servers)));
     }
 
     @Override

@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Gatherers;
+import java.util.stream.Stream;
 
 /**
  * The client side of the embedded DCS. It tries the members in order, beginning with the last one that worked, until one responds or the time is up. A
@@ -64,6 +66,23 @@ final class RaftDcsClient implements AutoCloseable {
     /** Queries the state of all members. */
     PartnerStates queryStates() {
         return PartnerStates.query(inOrder(), memberConnections);
+    }
+
+    /** Sends the request to all members at once, and returns the bodies of the successful replies. */
+    List<byte[]> sendToAll(RaftRequest request) {
+        List<HostPort> members = inOrder();
+        return members.stream()
+                .gather(Gatherers.mapConcurrent(members.size(), member -> send(member, request)))
+                .flatMap(reply -> reply instanceof RaftReply.Done(byte[] body) ? Stream.of(body) : Stream.empty())
+                .toList();
+    }
+
+    private RaftReply send(HostPort member, RaftRequest request) {
+        try {
+            return memberConnections.send(member, request);
+        } catch (IOException e) {
+            return new RaftReply.Failed(ConnectionFailure.describe(e));
+        }
     }
 
     /** Sends a request; each member gets a share of the time. */

@@ -9,6 +9,7 @@ import io.regent.dcs.raft.link.ConnectionSecurity;
 import io.regent.dcs.raft.link.MemberConnections;
 import io.regent.dcs.raft.link.MemberListener;
 import io.regent.dcs.raft.link.PeerAuthentication;
+import io.regent.dcs.raft.link.RequestKind;
 import io.regent.dcs.raft.member.MemberLifecycle;
 import io.regent.dcs.raft.member.ParticipantFiles;
 import io.regent.dcs.raft.member.RaftMemberState;
@@ -68,7 +69,12 @@ public final class RaftMember implements EmbeddedDcsMember {
                 memberConnections);
         HostPort address = settings.bind().orElse(self);
         try {
-            var memberListener = new MemberListener(address, security, memberLifecycle::handle);
+            var memberListener = new MemberListener(
+                    address,
+                    security,
+                    request -> request.kind() == RequestKind.CONNECT
+                            ? WitnessCheck.run(host, request)
+                            : memberLifecycle.handle(request));
             memberLifecycle.start();
             Optional<AutoVoters> autoVoters = settings.autoVoters()
                     ? Optional.of(new AutoVoters(settings, host, memberLifecycle, memberConnections))

@@ -119,8 +119,12 @@ public final class OutageEvidence {
                         new Condition(ConditionType.READY_TO_LEAD, "its disk and its sessions work")
                                 .about(proof.leader()))
                 .filter(_ -> !view.isPrimary());
+        Stream<Condition> reached = Stream.of(
+                        new Condition(ConditionType.REACHED_BY_WITNESS, "a witness can connect to its PostgreSQL port")
+                                .about(proof.leader()))
+                .filter(_ -> proof.reachedByWitness());
         return Stream.concat(
-                canLead,
+                Stream.concat(canLead, reached),
                 proof.canFollow().stream()
                         .map(standby -> new Condition(ConditionType.CAN_FOLLOW, "it could replicate from " + standby)
                                 .about(standby)));

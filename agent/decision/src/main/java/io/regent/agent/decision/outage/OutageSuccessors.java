@@ -51,9 +51,9 @@ final class OutageSuccessors {
                 answer(
                         Episodes.sessionsKeepFailing(view)
                                 ? ready(view).findAny().isPresent()
-                                : hasOneWithFollower(view));
+                                : hasReachableOne(view));
             // If only the link between two members has failed, each of them can continue alone.
-            case UNREACHABLE -> answer(hasOneWithFollower(view));
+            case UNREACHABLE -> answer(hasReachableOne(view));
             case UNCONFIRMED ->
                 answer(ready(view)
                         .filter(candidate -> view.settings().boundsOutages() || reachesMoreMembers(view, candidate))
@@ -82,9 +82,22 @@ final class OutageSuccessors {
                 .findFirst();
     }
 
-    private static boolean hasOneWithFollower(View view) {
+    private static boolean hasReachableOne(View view) {
         return ready(view)
-                .anyMatch(candidate -> followers(view, candidate).findAny().isPresent());
+                .anyMatch(candidate ->
+                        followers(view, candidate).findAny().isPresent() || couldServeAlone(view, candidate));
+    }
+
+    /** Only where this member cannot test the candidate, a witness's connection takes the place of a follower's. It shows less, because it is no session. */
+    private static boolean couldServeAlone(View view, Member candidate) {
+        boolean untested = candidate.findsPortBlocked(view.me())
+                || view.health()
+                        .readiness()
+                        .filter(own -> own.closedPorts().contains(candidate.name()))
+                        .isPresent();
+        return untested
+                && candidate.has(ConditionType.REACHED_BY_WITNESS, view.me())
+                && !Synchronous.settings(view).strict();
     }
 
     private static boolean hasNoDueRequest(View view) {

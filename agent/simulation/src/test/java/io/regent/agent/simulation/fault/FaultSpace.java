@@ -5,10 +5,12 @@ import io.regent.agent.simulation.engine.Order;
 import io.regent.agent.simulation.engine.SimulatedHost;
 import io.regent.agent.simulation.server.ServerParts.Failure;
 import io.regent.agent.simulation.server.ServerParts.Part;
+import io.regent.agent.simulation.world.SimulatedNetwork;
 import io.regent.agent.simulation.world.SimulatedNetwork.Port;
 import io.regent.agent.simulation.world.SimulatedNetwork.Trouble;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.World;
+import io.regent.dcs.MemberName;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -83,21 +85,30 @@ public final class FaultSpace {
     private Fault ofLinks(Duration lasting) {
         Direction direction = chance.oneOf(List.of(Direction.values()));
         Packets packets = chance.oneOf(List.of(Packets.values()));
-        List<SimulatedNode> others = chance.oneIn(4) ? List.of(chance.oneOf(peers)) : peers;
+        boolean onePeer = chance.oneIn(4);
+        List<SimulatedNode> others = onePeer ? List.of(chance.oneOf(peers)) : peers;
         List<Port> ports =
                 Stream.of(Port.values()).filter(_ -> !chance.oneIn(3)).toList();
         boolean dcs = ports.isEmpty() || chance.oneIn(4);
         boolean clients = mayCutClients(direction, others, ports) && packets != Packets.SLOW && chance.oneIn(2);
-        String description = "%s %s%s %s, with %s%s"
+        boolean witness = peers.size() == 1
+                && direction != Direction.OUTBOUND
+                && ports.contains(Port.POSTGRES)
+                && (clients || !onePeer);
+        String description = "%s %s%s %s, with %s%s%s"
                 .formatted(
                         direction,
                         ports,
                         dcs ? " and DCS" : "",
                         packets,
                         others.stream().map(SimulatedNode::name).toList(),
+                        witness ? " and the witness" : "",
                         clients ? " and clients" : "");
         return new Fault(description, false, false, () -> {
             ports.forEach(port -> block(direction, others, port, packets, lasting));
+            if (witness) {
+                block(SimulatedNetwork.WITNESS, host.name(), Port.POSTGRES, packets, lasting);
+            }
             if (dcs) {
                 happen(dcsFault(direction, packets), lasting);
             }
@@ -107,11 +118,9 @@ public final class FaultSpace {
         });
     }
 
-    /** No agent can see a fault that only clients have. A single standby cannot tell whether it or the primary is cut off. */
+    /** No agent can see a fault that only clients have. */
     private boolean mayCutClients(Direction direction, List<SimulatedNode> others, List<Port> ports) {
-        return ports.contains(Port.POSTGRES)
-                && others.equals(peers)
-                && (direction == Direction.INBOUND || (direction == Direction.BOTH && peers.size() > 1));
+        return ports.contains(Port.POSTGRES) && others.equals(peers) && direction != Direction.OUTBOUND;
     }
 
     private static Kind dcsFault(Direction direction, Packets packets) {
@@ -130,17 +139,17 @@ public final class FaultSpace {
     private void block(Direction direction, List<SimulatedNode> others, Port port, Packets packets, Duration lasting) {
         for (SimulatedNode other : others) {
             if (direction != Direction.OUTBOUND) {
-                block(other, host, port, packets, lasting);
+                block(other.name(), host.name(), port, packets, lasting);
             }
             if (direction != Direction.INBOUND) {
-                block(host, other, port, packets, lasting);
+                block(host.name(), other.name(), port, packets, lasting);
             }
         }
     }
 
-    private void block(SimulatedNode client, SimulatedNode server, Port port, Packets packets, Duration lasting) {
-        String from = client.name().value();
-        String to = port.of(server.name().value());
+    private void block(MemberName client, MemberName server, Port port, Packets packets, Duration lasting) {
+        String from = client.value();
+        String to = port.of(server.value());
         world.network().trouble(from, to, packets.trouble);
         after(lasting, () -> world.network().relieve(from, to, packets.trouble));
     }

@@ -20,6 +20,9 @@ public final class SimulatedNetwork {
     /** The programs that use the database, as one end of a line. */
     public static final String CLIENTS = "clients";
 
+    /** The witness of a default cluster with two data members, as one end of a line to a port. */
+    public static final MemberName WITNESS = new MemberName("witness");
+
     /** The other end of every connection to a node's PostgreSQL port, for a firewall that blocks only this port. */
     public static final String POSTGRES_PORT = "postgres port";
 

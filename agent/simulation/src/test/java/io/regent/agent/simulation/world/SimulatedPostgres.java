@@ -71,7 +71,7 @@ final class SimulatedPostgres implements Postgres {
 
     private static final Duration STATEMENT_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
-    private static final Duration PORT_TIMEOUT = Duration.ofMillis(1_500);
+    static final Duration PORT_TIMEOUT = Duration.ofMillis(1_500);
     private static final Duration LOGIN_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration SESSION_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration BETWEEN_LOOKS = Duration.ofMillis(50);

@@ -4,12 +4,14 @@ import io.regent.agent.simulation.engine.Chance;
 import io.regent.agent.simulation.engine.Order;
 import io.regent.agent.simulation.engine.SimulatedHost;
 import io.regent.agent.simulation.engine.SimulatedProcess;
+import io.regent.agent.simulation.server.Server.Phase;
 import io.regent.agent.simulation.world.StoreAccess.Limit;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.Dcs;
 import io.regent.dcs.DcsSide;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.GuardedChange;
+import io.regent.dcs.HostPort;
 import io.regent.dcs.LeaseAnswer;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.Precondition;
@@ -18,9 +20,12 @@ import io.regent.dcs.WriteAnswer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The line from one agent to the store. A request takes time to arrive and its answer takes time to come back; either can be
@@ -32,6 +37,7 @@ final class StoreLink implements Dcs {
     private static final String SILENCE = "no answer in time";
     private static final int ATTEMPTS = 3;
     private static final Duration HELD_UP = Duration.ofMillis(500);
+    private static final Duration WITNESS_TIMEOUT = Duration.ofMillis(2_500);
 
     private static final class Call<T> {
 
@@ -128,6 +134,28 @@ final class StoreLink implements Dcs {
     @Override
     public void onChange(Consumer<ClusterKey> listener) {
         listeners.add(listener);
+    }
+
+    @Override
+    public List<Set<MemberName>> connectFromWitnesses(Map<MemberName, HostPort> servers) {
+        if (!world.wiring().isDefaultCluster() || world.nodes().size() != 2) {
+            return List.of();
+        }
+        Optional<Set<MemberName>> reached = send(
+                () -> servers.keySet().stream().filter(this::isReachedByWitness).collect(Collectors.toSet()),
+                Deadline.after(world.now(), WITNESS_TIMEOUT));
+        if (reached.filter(members -> members.size() < servers.size()).isPresent()) {
+            process.sleep(SimulatedPostgres.PORT_TIMEOUT);
+        }
+        return reached.stream().toList();
+    }
+
+    private boolean isReachedByWitness(MemberName member) {
+        SimulatedNode host = world.node(member);
+        return host.isPowered()
+                && !host.isFrozen()
+                && host.server().phase() != Phase.DOWN
+                && world.network().connectsToPostgres(member, SimulatedNetwork.WITNESS);
     }
 
     @Override

@@ -25,7 +25,9 @@ public enum RequestKind {
     /** The quorum is lost: asks a member to recover the DCS alone, from its own data. */
     RECOVERY(10),
     /** Reads all keys with their leases, in the format of a snapshot. */
-    IMAGE(11);
+    IMAGE(11),
+    /** Asks a member to connect to the PostgreSQL ports of other hosts. */
+    CONNECT(12);
 
     private final int number;
 

@@ -149,7 +149,8 @@ final class RatisServer implements RatisTransport.Hooks, AutoCloseable {
                 case WATCH -> watch(WatchRequest.read(new String(body, StandardCharsets.UTF_8)));
                 case MEMBERSHIP -> isRaftLeader() ? recordBeforeReply(membership.change(raftRequest)) : notLeader();
                 case IMAGE -> isRaftLeader() ? RaftReply.done(serializedKeys()) : notLeader();
-                case STATE, ADMISSION, RECOVERY -> new RaftReply.Failed("unexpected request type for the Raft server");
+                case STATE, ADMISSION, RECOVERY, CONNECT ->
+                    new RaftReply.Failed("unexpected request type for the Raft server");
             };
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             return new RaftReply.Failed(ErrorText.of(e));

@@ -1,7 +1,10 @@
 package io.regent.it.torture;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.regent.FullRun;
 import io.regent.it.harness.Prerequisites;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -41,10 +44,23 @@ class TortureIT {
                 "--faults=freeze-host:leader:0:30,disk-full:standby-1:5:15;cut-servers:leader:0:45");
     }
 
-    private static void torture(String... options) {
+    @Test
+    @FullRun.Only
+    void a_witness_decides_which_of_two_members_is_cut_off() {
+        String output = torture(
+                "--members=witness",
+                "--route=libpq",
+                "--faults=link/drop/both/postgres/all:standby-1:0:15;link/drop/both/postgres/all:leader:0:15;link/reject/both/postgres/all:leader:0:15");
+
+        assertThat(Pattern.compile("(\\S+) leads;").matcher(output).results().map(round -> round.group(1)))
+                .as(output)
+                .containsExactly("h1", "h2", "h1");
+    }
+
+    private static String torture(String... options) {
         // A test asserts no speed. The safety invariants count all the same.
         var common = Stream.of("--minutes=0", "--seed=1", "--ignore-bounds");
-        TortureProcess.passes(
+        return TortureProcess.passes(
                 "TortureIT", Stream.concat(common, Stream.of(options)).toArray(String[]::new));
     }
 }

@@ -18,8 +18,11 @@ final class TortureProcess {
 
     private TortureProcess() {}
 
-    /** @param logs a folder below {@code target/it} */
-    static void passes(String logs, String... options) {
+    /**
+     * @param logs a folder below {@code target/it}
+     * @return its output
+     */
+    static String passes(String logs, String... options) {
         Prerequisites.root("make hosts of namespaces");
         Prerequisites.program("ip", "iproute2");
         Prerequisites.program("nft", "nftables");
@@ -49,5 +52,6 @@ final class TortureProcess {
                 "namespaces and a loop device (%s)".formatted(torture.output().strip()),
                 "use a virtual machine or a privileged container");
         assertThat(torture.code()).as("%s", torture.output()).isZero();
+        return torture.output();
     }
 }

@@ -7,6 +7,7 @@ import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.RemoteState;
 import io.regent.postgres.Upstream;
 import io.regent.postgres.control.DataDirectory;
+import io.regent.postgres.os.TcpPort;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.SystemIdentifier;
 import io.regent.postgres.wal.Timeline;
@@ -14,9 +15,7 @@ import io.regent.postgres.wal.TimelineHistory;
 import io.regent.postgres.wal.WalPosition;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.net.InetSocketAddress;
 import java.net.NoRouteToHostException;
-import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
@@ -37,9 +36,6 @@ public record LeaderProbe(PostgresSettings settings) {
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderProbe.class);
     private static final Duration QUERY_TIMEOUT = Duration.ofSeconds(10);
-
-    /** Long enough for the kernel to repeat a lost SYN. */
-    private static final Duration PORT_TIMEOUT = Duration.ofMillis(1_500);
 
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
@@ -133,13 +129,7 @@ public record LeaderProbe(PostgresSettings settings) {
     /** See {@code Postgres.isListening}. */
     public static boolean isListening(Upstream server) {
         Upstream.Address address = server.addresses().getFirst();
-        try (var socket = new Socket()) {
-            socket.connect(
-                    new InetSocketAddress(address.host(), address.port()), Math.toIntExact(PORT_TIMEOUT.toMillis()));
-            return true;
-        } catch (IOException e) {
-            return false;
-        }
+        return TcpPort.isOpen(address.host(), address.port());
     }
 
     /** See {@code Postgres.sessionFailure}. The load uses up the connections of any primary, and {@code pg_hba_primary} applies to the next one too. */

@@ -11,6 +11,11 @@ import io.regent.agent.simulation.world.SimulatedNetwork;
 import io.regent.agent.simulation.world.SimulatedNetwork.Port;
 import io.regent.agent.simulation.world.SimulatedNetwork.Trouble;
 import io.regent.agent.simulation.world.SimulatedNode;
+import io.regent.agent.simulation.world.World;
+import io.regent.dcs.ClusterKey;
+import io.regent.dcs.SynchronousMode;
+import io.regent.dcs.wire.DcsValueFormat;
+import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -162,6 +167,34 @@ class OneHostSimulationTest {
             assertThat(OneHostHistory.longestOutage(stage, () -> {}))
                     .as(stage::story)
                     .isLessThan(OneHostHistory.BOUND);
+            assertThat(stage.complaint()).as(stage::story).isEmpty();
+            assertThat(primary.server().primaryStops()).as(stage::story).isEqualTo(failovers);
+        }
+    }
+
+    /** The primary's open sessions still commit. In strict mode nothing would after a failover, because it could not follow its successor. */
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 0"})
+    void a_primary_gives_way_to_a_standby_that_it_cannot_reach_only_if_that_may_continue_alone(
+            boolean strict, int failovers) {
+        try (var stage = new Stage(1, 2, DefaultCluster.WITH_WITNESS, Oracle.safety())) {
+            assertThat(stage.recovers(Play.TTL)).as(stage::story).isTrue();
+            World world = stage.world();
+            var sync = new SynchronousSettings(SynchronousMode.QUORUM, strict, 1, -1);
+            world.store(ClusterKey.CONFIG, DcsValueFormat.config(world.document(LikeInit.DEFAULT.ttl(), sync, false)));
+            stage.runFor(OneHostHistory.BOUND);
+            SimulatedNode primary = Play.leader(stage);
+
+            primary.server().parts().fail(ServerParts.Part.REMOTE_SESSIONS, ServerParts.Failure.ERRORS);
+            world.nodes().stream()
+                    .filter(node -> node != primary)
+                    .forEach(standby -> world.network()
+                            .trouble(
+                                    primary.name().value(),
+                                    Port.POSTGRES.of(standby.name().value()),
+                                    Trouble.CUT));
+            stage.runFor(OneHostHistory.BOUND);
+
             assertThat(stage.complaint()).as(stage::story).isEmpty();
             assertThat(primary.server().primaryStops()).as(stage::story).isEqualTo(failovers);
         }

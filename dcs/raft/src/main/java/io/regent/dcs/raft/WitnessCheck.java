@@ -6,8 +6,7 @@ import io.regent.dcs.MemberName;
 import io.regent.dcs.raft.link.RaftReply;
 import io.regent.dcs.raft.link.RaftRequest;
 import io.regent.dcs.raft.link.RequestKind;
-import io.regent.postgres.Upstream;
-import io.regent.postgres.sql.LeaderProbe;
+import io.regent.postgres.os.TcpPort;
 import io.regent.transport.json.JsonBinding;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -78,6 +77,6 @@ final class WitnessCheck {
     }
 
     private static boolean isListening(Server server) {
-        return LeaderProbe.isListening(new Upstream(server.member(), server.host(), server.port(), Optional.empty()));
+        return TcpPort.isOpen(server.host(), server.port());
     }
 }

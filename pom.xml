@@ -528,7 +528,8 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <version>3.7.0</version>
         <configuration>
-          <argLine>-Xmx2g ${test.jvm}</argLine>
+          <!-- Tests run blocking clients with runAsync. On two cores the common pool has one thread, so one client would keep all others from starting. -->
+          <argLine>-Xmx2g -Djava.util.concurrent.ForkJoinPool.common.parallelism=16 ${test.jvm}</argLine>
           <environmentVariables>
             <!-- Without a locale, Java cannot name files with letters beyond ASCII. -->
             <LC_CTYPE>C.UTF-8</LC_CTYPE>

@@ -37,6 +37,7 @@ import java.util.stream.Stream;
 final class InvalidatedSlotsIT extends ServerSteps {
 
     private static final int HAS_WAL_STATUS = 130000;
+    private static final int SENDER_BLOCKS = 140000;
     private static final int DECODES_ON_STANDBY = 160000;
     private static final int HAS_REASON = 170000;
     private static final String CREATE = "SELECT pg_create_logical_replication_slot('cdc', 'test_decoding')";
@@ -118,7 +119,7 @@ final class InvalidatedSlotsIT extends ServerSteps {
         done(a.reload(settingsOfA));
     }
 
-    /** The WAL sender gets one signal from the checkpointer, and then blocks while it sends its last message to the full socket. */
+    /** The WAL sender gets one signal from the checkpointer, and then blocks while it sends its last message to the full socket. In PostgreSQL 13 it exits, so the checkpoint must end without help. */
     @Step(25)
     void a_frozen_standby_does_not_block_the_checkpointer_that_invalidates_its_slot() throws Exception {
         if (version < HAS_WAL_STATUS) {
@@ -155,7 +156,9 @@ final class InvalidatedSlotsIT extends ServerSteps {
                 return "lost".equals(statusOf("frozen"));
             }));
 
-            until(() -> a.repairs().terminateSendersBlockingCheckpoint().equals(List.of("frozen")));
+            if (version >= SENDER_BLOCKS) {
+                until(() -> a.repairs().terminateSendersBlockingCheckpoint().equals(List.of("frozen")));
+            }
             checkpoints.join();
         } finally {
             receiver.destroyForcibly();

@@ -123,8 +123,10 @@ public final class ReconnectingStandbys {
         return isRestarting(member.orElseThrow()) ? RECONNECT_TIMEOUT : Duration.ZERO;
     }
 
+    /** The primary may notice a lost connection one HA cycle late. With a short lease, that cycle counts, or writes could stop for longer than 15 s. */
     private static Duration timeoutWhenRunning(View view) {
-        return RECONNECT_TIMEOUT.plus(view.settings().loopWait().multipliedBy(2));
+        int cycles = mayDropStalled(view) && view.settings().timing().isShort() ? 1 : 2;
+        return RECONNECT_TIMEOUT.plus(view.settings().loopWait().multipliedBy(cycles));
     }
 
     private static boolean isSyncCandidate(View view, Member member) {

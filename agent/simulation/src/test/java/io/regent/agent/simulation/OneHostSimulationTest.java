@@ -21,11 +21,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -37,13 +41,21 @@ class OneHostSimulationTest {
     private static final List<DefaultCluster> CLUSTERS =
             List.of(DefaultCluster.THREE, DefaultCluster.WITH_WITNESS, DefaultCluster.THREE, DefaultCluster.IN_SITES);
 
-    @Test
-    void any_faults_of_one_host_keep_the_bound() {
+    /** The time limit of a test applies to each batch. */
+    static Stream<Named<List<Long>>> batchesOfSeeds() {
         long first = Long.getLong("regent.sim.seed", 1);
         int count = Integer.getInteger("regent.sim.histories", first == 1 ? FullRun.count(12, 2_000) : 1);
+        return LongStream.range(first, first + count)
+                .boxed()
+                .gather(Gatherers.windowFixed(100))
+                .map(seeds -> Named.of("from seed " + seeds.getFirst(), seeds));
+    }
 
-        List<OneHostHistory.Result> failed = LongStream.range(first, first + count)
-                .mapToObj(OneHostSimulationTest::run)
+    @ParameterizedTest
+    @MethodSource("batchesOfSeeds")
+    void any_faults_of_one_host_keep_the_bound(List<Long> seeds) {
+        List<OneHostHistory.Result> failed = seeds.stream()
+                .map(OneHostSimulationTest::run)
                 .filter(result -> !result.sound())
                 .toList();
 

@@ -57,14 +57,6 @@ class DamagedBackupIT {
         assertThat(primary.ctl("doctor", "--restore-test").output())
                 .contains("restored base backup " + sound.getLast(), "10000 rows");
 
-        String started = standby.query("SELECT pg_postmaster_start_time()").getFirst();
-        primary.ctl("reinit", "shop", "b", "--force", "--wait").orFail();
-        WaitFor.until(
-                "the new standby",
-                WaitFor.WAIT_LIMIT,
-                () -> !standby.query("SELECT pg_postmaster_start_time()").contains(started));
-        assertThat(standby.query(COUNT)).containsExactly("10000");
-
         String damaged = backupsIn(second).getLast();
         assertThat(primary.ctl("restore", "shop", "--to=latest", "--check").orFail())
                 .contains(sound.getLast());
@@ -72,7 +64,15 @@ class DamagedBackupIT {
                         .orFail())
                 .contains(damaged + " has invalid page checksums");
 
-        execute("DROP TABLE invoices", "CHECKPOINT");
+        assertThat(primary.ctl("reinit", "shop", "b", "--force").output()).contains("only sound copy");
+        primary.ctl("switchover", "shop", "--candidate=b", "--force").orFail();
+        primary.ctl("reinit", "shop", "a", "--force", "--wait").orFail();
+        WaitFor.until(
+                "the repaired table",
+                WaitFor.WAIT_LIMIT,
+                () -> primary.query(COUNT).equals(List.of("10000")));
+        assertThat(primary.log()).content().contains("Restoring base backup " + sound.getLast());
+
         primary.ctl("backup", "run").orFail();
         assertThat(backupsIn(second)).hasSize(1).doesNotContain(damaged);
         WaitFor.until(

@@ -144,7 +144,9 @@ public final class TakeoverProbe extends MemberProbe {
         return refusesSessions(leader)
                 || (isMe(leader)
                         ? others(leader).anyMatch(member -> member.findsPortBlocked(leader.name()))
-                        : leader.writesBlocked().isPresent() || leader.isIn(MemberState.STARTING));
+                        : leader.writesBlocked().isPresent()
+                                || leader.isIn(MemberState.STARTING)
+                                || leader.data().progress().isPresent());
     }
 
     private boolean refusesSessions(Member leader) {

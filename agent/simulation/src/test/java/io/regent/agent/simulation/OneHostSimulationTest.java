@@ -68,7 +68,7 @@ class OneHostSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {217, 337, 485, 620, 777, 1127, 92321, 92601, 121557})
+    @ValueSource(longs = {217, 337, 485, 620, 777, 1127, 92321, 92601, 121557, 200293, 200428, 200641})
     void a_history_that_once_exceeded_the_bound_keeps_it(long seed) {
         OneHostHistory.Result result = run(seed);
 

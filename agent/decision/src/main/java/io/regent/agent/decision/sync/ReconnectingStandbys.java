@@ -125,8 +125,12 @@ public final class ReconnectingStandbys {
 
     /** The primary may notice a lost connection one HA cycle late. With a short lease, that cycle counts, or writes could stop for longer than 15 s. */
     private static Duration timeoutWhenRunning(View view) {
-        int cycles = mayDropStalled(view) && view.settings().timing().isShort() ? 1 : 2;
+        int cycles = continuesAloneSoon(view) ? 1 : 2;
         return RECONNECT_TIMEOUT.plus(view.settings().loopWait().multipliedBy(cycles));
+    }
+
+    private static boolean continuesAloneSoon(View view) {
+        return mayDropStalled(view) && view.settings().timing().isShort();
     }
 
     private static boolean isSyncCandidate(View view, Member member) {
@@ -144,8 +148,13 @@ public final class ReconnectingStandbys {
                                 && member.data().progress().isEmpty()));
     }
 
+    /**
+     * The primary's own links may be what has failed, and once it continues alone nobody can take over. So with a short lease, only the expiry of the member
+     * key shows that a standby is lost.
+     */
     private static boolean isFoundUnreachable(View view, MemberName name) {
-        return view.cluster().member(name).isPresent()
+        return !continuesAloneSoon(view)
+                && view.cluster().member(name).isPresent()
                 && view.peers() instanceof Peers.Asked peers
                 && Optional.ofNullable(peers.answers().get(name))
                         .filter(PeerAnswer::isAlive)

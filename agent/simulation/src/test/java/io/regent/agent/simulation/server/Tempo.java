@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.EnumMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** How long a server takes for what it does. Faults make it slower; several may slow the same. */
 public final class Tempo {
@@ -61,13 +62,17 @@ public final class Tempo {
                 && slow.keySet().stream().anyMatch(what -> what != Slowness.REPLICATION && what != Slowness.REPLAY);
     }
 
-    /** Fixes how long the next start takes. */
+    /** Fixes how long the next start or recovery in single-user mode takes. */
     public void nextRecoveryTakes(Duration time) {
         nextRecovery = Optional.of(time);
     }
 
     Duration recovery() {
-        Duration time = nextRecovery.orElseGet(this::drawRecovery);
+        return takeRecovery(this::drawRecovery);
+    }
+
+    private Duration takeRecovery(Supplier<Duration> usual) {
+        Duration time = nextRecovery.orElseGet(usual);
         nextRecovery = Optional.empty();
         return time;
     }
@@ -104,7 +109,7 @@ public final class Tempo {
 
     /** How long the recovery of a server takes that runs without clients for it. */
     public Duration singleUser() {
-        return isSlow(Slowness.RECOVERY) ? HALF_AN_HOUR : chance.millis(500, 10_000);
+        return takeRecovery(() -> isSlow(Slowness.RECOVERY) ? HALF_AN_HOUR : chance.millis(500, 10_000));
     }
 
     public Duration tool() {

@@ -65,14 +65,12 @@ class DamagedBackupIT {
                 .contains(damaged + " has invalid page checksums");
 
         assertThat(primary.ctl("reinit", "shop", "b", "--force").output()).contains("only sound copy");
-        primary.ctl("switchover", "shop", "--candidate=b", "--force").orFail();
-        primary.ctl("reinit", "shop", "a", "--force", "--wait").orFail();
-        WaitFor.until(
-                "the repaired table",
-                WaitFor.WAIT_LIMIT,
-                () -> primary.query(COUNT).equals(List.of("10000")));
-        assertThat(primary.log()).content().contains("Restoring base backup " + sound.getLast());
+        SetupHost third = host("c");
+        third.join(primary, primary.newToken()).orFail();
+        assertThat(third.log()).content().contains("Restoring base backup " + sound.getLast());
+        assertThat(third.query(COUNT)).containsExactly("10000");
 
+        execute("DROP TABLE invoices", "CHECKPOINT");
         primary.ctl("backup", "run").orFail();
         assertThat(backupsIn(second)).hasSize(1).doesNotContain(damaged);
         WaitFor.until(

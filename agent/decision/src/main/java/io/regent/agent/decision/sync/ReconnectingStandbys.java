@@ -129,7 +129,8 @@ public final class ReconnectingStandbys {
         return RECONNECT_TIMEOUT.plus(view.settings().loopWait().multipliedBy(cycles));
     }
 
-    private static boolean continuesAloneSoon(View view) {
+    /** Whether the wait for a standby is short, and ends early only when its member key has expired. */
+    static boolean continuesAloneSoon(View view) {
         return mayDropStalled(view) && view.settings().timing().isShort();
     }
 

@@ -170,12 +170,14 @@ public final class SyncMaintenance {
 
     /**
      * Waits for disconnected standbys. A member key remains for a while after its host has failed, so the standbys are queried to see whether they
-     * are alive.
+     * are alive, unless the key expires soon anyway.
      */
     private static Optional<Decision> awaitReconnect(View view, SortedSet<MemberName> reconnecting) {
         var registered = new TreeSet<>(reconnecting);
         registered.removeIf(name -> view.cluster().member(name).isEmpty());
-        if (view.peers() instanceof Peers.NotAsked && !registered.isEmpty()) {
+        if (view.peers() instanceof Peers.NotAsked
+                && !registered.isEmpty()
+                && !ReconnectingStandbys.continuesAloneSoon(view)) {
             return Decisions.of(new Action.QueryPeers(registered), Rule.CHECK_DISCONNECTED_STANDBYS);
         }
         boolean waitJustStarted =

@@ -129,9 +129,11 @@ public final class ReconnectingStandbys {
         return RECONNECT_TIMEOUT.plus(view.settings().loopWait().multipliedBy(cycles));
     }
 
-    /** Whether the wait for a standby is short, and ends early only when its member key has expired. */
+    /** Whether this is a default cluster of two data members. Its wait for the standby is short, and ends early only when the member key has expired. */
     static boolean continuesAloneSoon(View view) {
-        return mayDropStalled(view) && view.settings().timing().isShort();
+        return mayDropStalled(view)
+                && view.settings().sync().strictFromThirdMember()
+                && view.settings().timing().isShort();
     }
 
     private static boolean isSyncCandidate(View view, Member member) {

@@ -24,7 +24,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -180,27 +179,22 @@ public final class TakeoverProbe extends MemberProbe {
     }
 
     private Readiness readinessAfter(Member leader) {
-        var canFollow = startForStandbys(leader, standby -> servesThisHost(standby, leader));
-        var closedPorts = startForStandbys(leader, standby -> isMe(leader) && hasClosedPort(standby));
-        Deadline end = Deadline.after(clock.nanos(), PEER_TIMEOUT);
-        return new Readiness(
-                leader.name(), passed(canFollow, end), passed(closedPorts, end), isReachedByWitness(leader));
-    }
-
-    private Map<MemberName, TimeLimitedCall<Boolean>> startForStandbys(Member leader, Predicate<Member> check) {
+        List<Member> standbys = others(leader).filter(Member::isRunning).toList();
         var checks = new TreeMap<MemberName, TimeLimitedCall<Boolean>>();
-        others(leader)
-                .filter(Member::isRunning)
-                .forEach(
-                        standby -> checks.put(standby.name(), TimeLimitedCall.start(clock, () -> check.test(standby))));
-        return checks;
-    }
-
-    private List<MemberName> passed(Map<MemberName, TimeLimitedCall<Boolean>> checks, Deadline end) {
-        return checks.entrySet().stream()
+        for (Member standby : standbys) {
+            checks.put(standby.name(), TimeLimitedCall.start(clock, () -> servesThisHost(standby, leader)));
+        }
+        Deadline end = Deadline.after(clock.nanos(), PEER_TIMEOUT);
+        List<MemberName> closedPorts = standbys.stream()
+                .filter(_ -> isMe(leader) && standbys.size() == 1 && refusesSessions(leader))
+                .filter(this::hasClosedPort)
+                .map(Member::name)
+                .toList();
+        List<MemberName> canFollow = checks.entrySet().stream()
                 .filter(check -> check.getValue().resultWithin(end.leftAt(clock.nanos()), false))
                 .map(Map.Entry::getKey)
                 .toList();
+        return new Readiness(leader.name(), canFollow, closedPorts, isReachedByWitness(leader));
     }
 
     private boolean hasClosedPort(Member member) {

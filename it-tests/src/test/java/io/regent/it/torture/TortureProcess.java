@@ -19,8 +19,9 @@ final class TortureProcess {
     private TortureProcess() {}
 
     /**
+     * Returns the output of a run that has kept all invariants.
+     *
      * @param logs a folder below {@code target/it}
-     * @return its output
      */
     static String passes(String logs, String... options) {
         Prerequisites.root("make hosts of namespaces");

@@ -2,7 +2,7 @@ package io.regent.it.life;
 
 import io.regent.it.harness.WaitFor;
 
-/** Tasks in which a standby can no longer follow, and gets back without a command (docs/self-repair.md). */
+/** Tasks in which a standby can no longer follow, and is repaired by its agent (docs/self-repair.md). */
 final class Repairs {
 
     private Repairs() {}
@@ -27,7 +27,7 @@ final class Repairs {
         startAndAwaitLogLine(standby, "fetching it from the backup repository");
     }
 
-    /** Somebody promotes a standby by hand, and writes to it. */
+    /** Somebody promotes a standby by hand, and writes to it. It keeps that commit until {@code regentctl rejoin} (docs/failover.md). */
     static void diverge(LifecycleRun lifecycle) {
         Host standby = lifecycle.randomElement(lifecycle.cluster().standbys());
         String pgCtl = "runuser -u postgres -- /usr/lib/postgresql/%d/bin/pg_ctl -D %s"
@@ -40,7 +40,12 @@ final class Repairs {
         standby.runRecorded("%s promote", pgCtl);
         standby.runSqlRecorded("postgres", "CREATE TABLE stray ()");
         standby.runRecorded("%s stop", pgCtl);
-        startAndAwaitLogLine(standby, "running pg_rewind");
+        startAndAwaitLogLine(standby, "run regentctl rejoin");
+        WaitFor.until(
+                "regentctl doctor to report the commit of " + standby,
+                WaitFor.WAIT_LIMIT,
+                () -> standby.run("regentctl doctor").output().contains("commits-kept"));
+        lifecycle.regentctl("rejoin %s %s --force", lifecycle.cluster().name(), standby);
     }
 
     /** Only a base backup of the current timeline is restored, and only on a member that is no longer a synchronous standby. */

@@ -76,7 +76,7 @@ final class Checks {
     /**
      * Checks the subscriber's slot on each member directly. Before PostgreSQL 17, doctor always reports slot-at-risk, so it would not reveal a missing slot.
      */
-    private void slotOnEveryMember() {
+    void slotOnEveryMember() {
         for (Host host : lifecycle.cluster().hosts()) {
             WaitFor.until(
                     "the subscriber's slot on " + host,

@@ -115,6 +115,8 @@ final class LifecycleRun {
         Poolers.install(cluster.hosts());
         Poolers.enable(this);
         monitoring.watch(cluster);
+        // Before PostgreSQL 16, a standby restarts to copy the slot, and backup setup needs every server.
+        checks.slotOnEveryMember();
         String started = cluster.primary().query("SELECT pg_postmaster_start_time()");
         Backups.setUp(this, !adopted);
         assertThat(cluster.primary().query("SELECT pg_postmaster_start_time()"))

@@ -37,7 +37,7 @@ public record IndexCollations(DataDirectory data) {
 
     /** Names the collation libraries that a server would load now. */
     @FunctionalInterface
-    interface Libraries {
+    public interface Libraries {
         String installed() throws InterruptedException;
     }
 
@@ -106,6 +106,18 @@ public record IndexCollations(DataDirectory data) {
         }
         avoidIndexes(!outdated.isEmpty());
         return outdated;
+    }
+
+    /**
+     * Starts a new record in the result of a major upgrade, which itself rebuilds the indexes that the new binaries affect. Does nothing if the indexes may
+     * have been outdated before: this record must then stay with them.
+     */
+    public void renewIn(DataDirectory upgraded, Libraries before, Libraries after)
+            throws IOException, InterruptedException {
+        String recorded = file().read().get(LIBRARIES);
+        if (recorded != null && recorded.equals(before.installed())) {
+            new IndexCollations(upgraded).file().write(Map.of(LIBRARIES, after.installed()), upgraded.allowsGroup());
+        }
     }
 
     /** Removes the record, so that the indexes are used whatever their versions. */

@@ -74,6 +74,29 @@ class IndexCollationsTest {
         assertThat(collations.avoidsIndexes()).isFalse();
     }
 
+    @Test
+    void the_libraries_of_a_major_upgrade_do_not_make_the_new_primary_read_only(@TempDir Path upgraded)
+            throws Exception {
+        var afterwards = new IndexCollations(new DataDirectory(upgraded));
+        collations.renewIn(afterwards.data(), () -> "2.36", () -> "2.36, ICU 76");
+
+        afterwards.beforeStart(() -> "2.36, ICU 76");
+        assertThat(afterwards.refusesWrites()).isFalse();
+
+        afterwards.beforeStart(() -> "2.41, ICU 76");
+        assertThat(afterwards.refusesWrites()).isTrue();
+    }
+
+    @Test
+    void a_major_upgrade_gets_no_new_record_for_indexes_that_may_be_outdated(@TempDir Path upgraded) throws Exception {
+        collations.renewIn(new DataDirectory(upgraded), () -> "2.41", () -> "2.41");
+        assertThat(upgraded).isEmptyDirectory();
+
+        check("2.41", Map.of(), "1", "2");
+        collations.renewIn(new DataDirectory(upgraded), () -> "2.36", () -> "2.36");
+        assertThat(upgraded).isEmptyDirectory();
+    }
+
     private Set<String> check(String glibc, Map<String, String> primary, String... indexes) throws Exception {
         var inventory = new Inventory(
                 Map.of("libc", new Inventory.Collation(glibc, Optional.empty(), Set.of(indexes))),

@@ -4,9 +4,12 @@ import io.regent.postgres.ControlData;
 import io.regent.postgres.PostgresSettings;
 import io.regent.postgres.archive.ArchiveBacklog;
 import io.regent.postgres.control.ControlFields;
+import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.directory.FileMoves;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.installation.StateFile;
+import io.regent.postgres.local.CollationLibraries;
+import io.regent.postgres.local.IndexCollations;
 import io.regent.postgres.wal.Lsn;
 import io.regent.postgres.wal.WalPosition;
 import java.io.IOException;
@@ -96,8 +99,14 @@ record PrimaryUpgrade(
             suspended.suspend(sandbox);
             shareWithGroup(suspended.writeTo(exchange.newData()));
             shareWithGroup(ChangedCollations.readFrom(exchange.folder()).writeTo(exchange.newData()));
+            new IndexCollations(new DataDirectory(exchange.oldData()))
+                    .renewIn(new DataDirectory(exchange.newData()), librariesOf(from), librariesOf(to));
             syncAndBundle(sandbox, control);
         }
+    }
+
+    private static CollationLibraries librariesOf(Binaries binaries) {
+        return new CollationLibraries(binaries.path("postgres"));
     }
 
     /** Gives a file the permissions of the other data files, because a backup tool may run as another user of the group. */

@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -43,8 +44,12 @@ class UpgradeSlotsIT {
         members.awaitSettled();
         cluster.ask("SELECT pg_create_logical_replication_slot('changes', 'test_decoding')");
         cluster.execute("CREATE TABLE recent AS SELECT generate_series(1, 5000)");
-        String plan = cluster.planTo18().output();
-        assertThat(plan).contains("drop the slots: changes");
+        // The member key can name the role a moment later than the REST API.
+        String plan = WaitFor.value("a plan that names the slot", WaitFor.WAIT_LIMIT, () -> {
+            String output = cluster.planTo18().output();
+            assertThat(output).contains("drop the slots: changes");
+            return Optional.of(output);
+        });
         // Whether the table is an obstacle depends on the installed minor releases.
         if (plan.contains("pg_attver")) {
             cluster.execute("DROP TABLE recent");
@@ -73,7 +78,7 @@ class UpgradeSlotsIT {
         for (Node node : members.nodes()) {
             UpgradedCluster.edit(
                     node, "        max_connections:", "        wal_level: logical\n        max_connections:");
-            UpgradedCluster.edit(node, "    loop_wait:", "    regent: {logical_slot_failover: true}\n    loop_wait:");
+            UpgradedCluster.edit(node, "logical_slot_failover: false", "logical_slot_failover: true");
         }
         var cluster = new UpgradedCluster(clusters.workspace(), members);
         Node standby = members.replicas().getFirst();

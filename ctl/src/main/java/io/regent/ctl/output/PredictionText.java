@@ -51,12 +51,20 @@ public record PredictionText(String lost, Prediction prediction, List<String> sl
                 failover.alternatives().isEmpty()
                         ? ""
                         : "Depending on which has the most WAL at that moment, it may be %s instead."
-                                .formatted(String.join(" or ", names(failover))),
+                                .formatted(String.join(" or ", names(failover.alternatives()))),
                 failover.lostBytes().isEmpty()
                         ? "No acknowledged commit is lost."
                         : "ACKNOWLEDGED COMMITS MAY BE LOST: replication is asynchronous, and the lag is %s now."
                                 .formatted(ByteCount.format(failover.lostBytes().getAsLong())),
-                commitsText(failover.commits()));
+                commitsText(failover));
+    }
+
+    private static String commitsText(Prediction.Failover failover) {
+        int possibleLeaders = failover.alternatives().size() + 1;
+        return failover.blocked().isEmpty() || failover.blocked().size() == possibleLeaders
+                ? commitsText(failover.commits())
+                : "If %s becomes the leader, %s"
+                        .formatted(String.join(" or ", names(failover.blocked())), commitsText(failover.commits()));
     }
 
     private static String commitsText(Prediction.Commits commits) {
@@ -76,7 +84,7 @@ public record PredictionText(String lost, Prediction prediction, List<String> sl
                 putLeaderFields(fields, "unchanged", leader, commits);
             case Prediction.Failover failover -> {
                 putLeaderFields(fields, "failover", failover.leader(), failover.commits());
-                fields.put("alternatives", names(failover));
+                fields.put("alternatives", names(failover.alternatives()));
                 fields.put("seconds", failover.within().toSeconds());
                 fields.put("replay_bytes", failover.replayBytes());
                 fields.put("may_lose_commits", failover.lostBytes().isPresent());
@@ -102,7 +110,7 @@ public record PredictionText(String lost, Prediction prediction, List<String> sl
         fields.put("commits", commits.name().toLowerCase(Locale.ROOT));
     }
 
-    private static List<String> names(Prediction.Failover failover) {
-        return failover.alternatives().stream().map(MemberName::value).toList();
+    private static List<String> names(List<MemberName> members) {
+        return members.stream().map(MemberName::value).toList();
     }
 }

@@ -60,8 +60,7 @@ class SlotForecastTest {
     }
 
     private static Prediction failover(List<MemberName> alternatives) {
-        return new Prediction.Failover(
-                B, alternatives, Duration.ofSeconds(5), 0, OptionalLong.empty(), Commits.CONTINUE);
+        return new Prediction.Failover(B, alternatives, Duration.ofSeconds(5), 0, OptionalLong.empty(), List.of());
     }
 
     private static PredictionText text(Prediction prediction, MemberName... lost) {

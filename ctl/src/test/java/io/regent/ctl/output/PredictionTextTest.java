@@ -46,6 +46,16 @@ class PredictionTextTest {
     }
 
     @Test
+    void commits_that_block_with_only_one_of_the_possible_leaders_name_it() {
+        var other = new MemberName("c");
+        var text = withoutB(new Prediction.Failover(
+                A, List.of(other), Duration.ofSeconds(30), 0, OptionalLong.empty(), List.of(other)));
+
+        assertThat(text.pretty()).contains("If c becomes the leader, COMMITS BLOCK");
+        assertThat(text.fields()).containsEntry("commits", "block");
+    }
+
+    @Test
     void no_member_leads() {
         var text = withoutB(new Prediction.NoLeader(new TreeMap<>(Map.of(A, "its reason"))));
 
@@ -58,7 +68,7 @@ class PredictionTextTest {
     }
 
     private static Prediction failover(OptionalLong lostBytes) {
-        return new Prediction.Failover(A, List.of(), Duration.ofSeconds(30), 0, lostBytes, Commits.CONTINUE);
+        return new Prediction.Failover(A, List.of(), Duration.ofSeconds(30), 0, lostBytes, List.of());
     }
 
     private static PredictionText withoutB(Prediction prediction) {

@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** Predicts what happens when members or the DCS fail. It runs the real {@link Decider}, so the prediction follows any change of the rules. */
 public final class Forecast {
@@ -95,8 +94,8 @@ public final class Forecast {
             return new Prediction.NoLeader(race.reasons());
         }
         View winner = winners.getFirst();
-        var alternatives = new TreeSet<MemberName>();
-        winners.forEach(tiedWinner -> alternatives.add(tiedWinner.me()));
+        var possible = new TreeMap<MemberName, View>();
+        winners.forEach(tiedWinner -> possible.put(tiedWinner.me(), tiedWinner));
         Duration longest = race.elapsed();
         for (View assumedAhead : survivors()) {
             if (assumedAhead.isStreaming()) {
@@ -104,21 +103,22 @@ public final class Forecast {
                 ahead.put(assumedAhead.me(), new Lsn(currentViews.leaderLsn().position() + 1));
                 var other = new SimulatedRace(currentViews.leader().cluster(), survivors(), ahead);
                 for (View alternative : other.run()) {
-                    alternatives.add(alternative.me());
+                    possible.putIfAbsent(alternative.me(), alternative);
                     longest = Collections.max(List.of(longest, other.elapsed()));
                 }
             }
         }
-        alternatives.remove(winner.me());
         return new Prediction.Failover(
                 winner.me(),
-                List.copyOf(alternatives),
+                possible.keySet().stream()
+                        .filter(name -> !name.equals(winner.me()))
+                        .toList(),
                 winner.settings().ttl().plus(longest),
                 MemberViews.replayLag(winner),
                 isLossless()
                         ? OptionalLong.empty()
                         : OptionalLong.of(race.lsnOf(winner.me()).bytesBehind(currentViews.leaderLsn())),
-                blocks(winner) ? Commits.BLOCK : Commits.CONTINUE);
+                possible.values().stream().filter(this::blocks).map(View::me).toList());
     }
 
     /**

@@ -29,6 +29,7 @@ public sealed interface Prediction {
      * @param replayBytes the WAL that the new leader has received and not replayed
      * @param lostBytes the WAL that the new leader lacks, which may contain acknowledged commits; empty if no such
      *     commit can be lost
+     * @param blocked the possible leaders that would find no synchronous standby, so that their commits wait
      */
     record Failover(
             MemberName leader,
@@ -36,8 +37,14 @@ public sealed interface Prediction {
             Duration within,
             long replayBytes,
             OptionalLong lostBytes,
-            Commits commits)
-            implements Prediction {}
+            List<MemberName> blocked)
+            implements Prediction {
+
+        /** The effect with the worst of the possible leaders. */
+        public Commits commits() {
+            return blocked.isEmpty() ? Commits.CONTINUE : Commits.BLOCK;
+        }
+    }
 
     /**
      * No member leads.

@@ -55,7 +55,8 @@ final class ForecastTrial {
 
         boolean writes = switch (prediction) {
             case Prediction.LeaderStays stays -> stays.commits() != Prediction.Commits.BLOCK;
-            case Prediction.Failover failover -> failover.commits() != Prediction.Commits.BLOCK;
+            case Prediction.Failover failover ->
+                !failover.blocked().contains(world.leader().orElseThrow());
             case Prediction.NoLeader _ -> false;
         };
         assertThat(stage.complaint()).as(story).isEmpty();

@@ -7,7 +7,7 @@ import java.time.Duration;
  * Writes to the data and WAL volumes periodically, and reports for how long no write has completed. It has a thread of its own, which may hang with a disk.
  *
  * <p>It writes only while PostgreSQL runs, because its file would disturb a directory that is being emptied or filled. An I/O error counts as a response:
- * PostgreSQL detects such errors itself.
+ * PostgreSQL detects such errors itself. A write that hangs keeps counting when PostgreSQL stops or starts, because neither repairs the disk.
  */
 public final class DiskProbe extends RepeatedProbe {
 
@@ -26,7 +26,7 @@ public final class DiskProbe extends RepeatedProbe {
 
     /** Sets whether PostgreSQL is running. */
     void watch(boolean running) {
-        if (running && !serverRuns) {
+        if (running && !serverRuns && !writing) {
             noWriteSince = clock.nanos();
             probeNow();
         }
@@ -38,7 +38,7 @@ public final class DiskProbe extends RepeatedProbe {
      * counts. A longer gap, as when the host was suspended, says nothing about the disk.
      */
     Duration timeWithoutWrite() {
-        if (!serverRuns) {
+        if (!serverRuns && !writing) {
             return Duration.ZERO;
         }
         long now = clock.nanos();

@@ -68,6 +68,25 @@ class ServerProbesTest {
     }
 
     @Test
+    void a_write_that_hangs_keeps_counting_while_the_server_stops_and_starts() {
+        var gate = new CountDownLatch(1);
+        var begun = new CountDownLatch(1);
+        try (var probe = new DiskProbe(hangingDisk(begun, gate), clock)) {
+            probe.watch(true);
+            probe.start();
+            Await.until(() -> begun.getCount() == 0);
+            clock.advance(LONG);
+
+            probe.watch(false);
+            assertThat(probe.timeWithoutWrite()).isEqualTo(LONG);
+
+            probe.watch(true);
+            assertThat(probe.timeWithoutWrite()).isEqualTo(LONG);
+            gate.countDown();
+        }
+    }
+
+    @Test
     void the_time_for_which_the_host_was_suspended_is_not_held_against_the_disk() {
         var gate = new CountDownLatch(1);
         var begun = new CountDownLatch(1);

@@ -148,6 +148,7 @@ final class TortureRun implements AutoCloseable {
         if (plan.mayHave(TortureFault.RESTORE_SNAPSHOT)) {
             hosts.forEach(host -> host.disks().forEach(Disk::takeSnapshot));
         }
+        log.print("%s leads; the rounds begin".formatted(cluster.leader()));
         double end = log.now() + time.toSeconds();
         do {
             rounds++;

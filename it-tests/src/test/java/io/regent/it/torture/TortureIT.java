@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.FullRun;
 import io.regent.it.harness.Prerequisites;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -52,9 +53,14 @@ class TortureIT {
                 "--route=libpq",
                 "--faults=link/drop/both/postgres/all:standby-1:0:15;link/drop/both/postgres/all:leader:0:15;link/reject/both/postgres/all:leader:0:15");
 
-        assertThat(Pattern.compile("(\\S+) leads;").matcher(output).results().map(round -> round.group(1)))
+        // Either member may have bootstrapped the cluster.
+        assertThat(Pattern.compile("(\\S+) leads;")
+                        .matcher(output)
+                        .results()
+                        .map(round -> round.group(1))
+                        .collect(Collectors.joining(" ")))
                 .as(output)
-                .containsExactly("h1", "h2", "h1");
+                .isIn("h1 h1 h2 h1", "h2 h2 h1 h2");
     }
 
     private static String torture(String... options) {

@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Maintains {@code synchronous_standby_names} and the sync key on a primary with a confirmed lease. This continues while the cluster is paused,
@@ -106,15 +107,15 @@ public final class SyncMaintenance {
                 view,
                 SyncSites.choose(
                         view,
-                        StreamingStandby.of(
+                        withoutStalled(
+                                view,
+                                facts,
+                                StreamingStandby.of(
                                         view.me(),
                                         facts,
                                         members,
                                         inSyncKey,
-                                        view.settings().sync().maximumLag())
-                                .stream()
-                                .filter(standby -> !isStalled(view, standby))
-                                .toList()));
+                                        view.settings().sync().maximumLag()))));
         if (!proper.isEmpty() || !reconnecting.isEmpty() || !Synchronous.isStrictByDefault(view)) {
             return proper;
         }
@@ -124,11 +125,25 @@ public final class SyncMaintenance {
                 .toList();
     }
 
-    /** A stalled standby does not become synchronous, and stays so only while commits may still wait for it. */
-    private static boolean isStalled(View view, StreamingStandby standby) {
-        return ReconnectingStandbys.mayDropStalled(view)
-                && !StalledStreams.advances(view, standby)
-                && (!standby.isInSyncKey() || ReconnectingStandbys.haveHadTheirTime(view));
+    /**
+     * A standby without progress does not become synchronous, and stays so only while commits may still wait for it. Two HA cycles can be milliseconds
+     * apart, so a standby that commits need is left out only when its stream has stalled.
+     */
+    private static List<StreamingStandby> withoutStalled(
+            View view, ServerFacts facts, List<StreamingStandby> standbys) {
+        if (!ReconnectingStandbys.mayDropStalled(view)) {
+            return standbys;
+        }
+        boolean mayWait = !ReconnectingStandbys.haveHadTheirTime(view);
+        Predicate<StreamingStandby> isUsable =
+                standby -> StalledStreams.advances(view, standby) || (mayWait && standby.isInSyncKey());
+        boolean needsMore = mayWait
+                && standbys.stream().filter(isUsable).count()
+                        < CommitGuarantee.of(facts.sync().names()).acknowledgements();
+        Set<MemberName> stalled = StalledStreams.of(view).keySet();
+        return standbys.stream()
+                .filter(isUsable.or(standby -> needsMore && !stalled.contains(standby.name())))
+                .toList();
     }
 
     private static Optional<Decision> awaitNames(View view) {

@@ -19,6 +19,7 @@ import io.regent.agent.view.Settings;
 import io.regent.agent.view.SyncMemory;
 import io.regent.agent.view.SyncProgress;
 import io.regent.agent.view.UnconfirmedWal;
+import io.regent.dcs.Defaults;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.SyncState;
 import io.regent.dcs.SynchronousMode;
@@ -164,6 +165,22 @@ class SyncMaintenanceTest {
         sets(
                 leader(ON).promising("pg-2", 0, "pg-1").waitingFor("\"pg-1\"", "pg-3/async/0/3000000"),
                 "2 (\"pg-1\",\"pg-3\")");
+    }
+
+    @Test
+    void a_primary_does_not_continue_alone_because_a_standby_has_flushed_nothing_between_two_cycles() {
+        Views replacing = leader(ON).withoutMember("pg-3").promising("pg-2", 0, "pg-3");
+        String lagging = "pg-1/async/0/2000000";
+
+        sets(pausedFor(replacing.waitingFor("\"pg-3\"", lagging), 2), "2 (\"pg-1\",\"pg-3\")");
+        writes(pausedFor(replacing.waitingFor("\"pg-3\"", lagging), 3), 0);
+    }
+
+    @Test
+    void a_standby_without_progress_does_not_become_synchronous_unless_it_is_needed() {
+        Views alone = leader(ON).withoutMember("pg-3").promising("pg-2", 0);
+
+        isWait(pausedFor(alone.waitingFor("", "pg-1/async/0/2000000"), 1), Rule.LEAD);
     }
 
     @Test
@@ -390,6 +407,18 @@ class SyncMaintenanceTest {
                 new MemberName("pg-1"), Views.NOW - Duration.ofSeconds(seconds).toNanos()));
         return views.remembering(past -> past.sync = new SyncMemory(
                 Optional.empty(), Optional.empty(), Optional.empty(), since, new TreeMap<>(), new TreeMap<>()));
+    }
+
+    /** With Regent's defaults, and pg-1 at the same flush LSN for this long. */
+    private static Views pausedFor(Views views, int seconds) {
+        var position = new SyncMemory.StreamPosition(
+                Lsn.parse("0/2000000"), Views.NOW - Duration.ofSeconds(seconds).toNanos());
+        var streams = new TreeMap<>(Map.of(new MemberName("pg-1"), position));
+        return views.with(settings -> settings.defaults = Defaults.REGENT).remembering(past -> {
+            past.lastLsn = Optional.of(Lsn.parse("0/2500000"));
+            past.sync = new SyncMemory(
+                    Optional.empty(), Optional.empty(), Optional.empty(), new TreeMap<>(), new TreeMap<>(), streams);
+        });
     }
 
     private static void sets(Views views, String names) {

@@ -8,11 +8,13 @@ import io.regent.dcs.ClusterKey;
 import io.regent.dcs.DivergedCommits;
 import io.regent.dcs.FailoverRequest;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.SynchronousMode;
 import io.regent.dcs.wire.DcsValueFormat;
 import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.time.OffsetDateTime;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /** Who writes settings and requests into the store, past all members. */
 final class SimulatedOperator {
@@ -21,6 +23,7 @@ final class SimulatedOperator {
 
     private final World world;
     private boolean hasForcedFailover;
+    private boolean hasSwitchedSyncOn;
     private int paused;
     private int ttl;
     private SynchronousSettings synchronous;
@@ -34,6 +37,12 @@ final class SimulatedOperator {
     /** Clusters that never were synchronous stay as they are. */
     void synchronous(SynchronousSettings wanted) {
         if (!synchronous.equals(SynchronousSettings.NONE)) {
+            if (synchronous.mode() == SynchronousMode.OFF
+                    && wanted.mode() != SynchronousMode.OFF
+                    && !hasSwitchedSyncOn) {
+                hasSwitchedSyncOn = true;
+                rejoinFromNowOn(this::wasReplacedWithoutSyncKey);
+            }
             synchronous = wanted;
             configure();
         }
@@ -74,24 +83,34 @@ final class SimulatedOperator {
         world.store(ClusterKey.FAILOVER, DcsValueFormat.failover(new FailoverRequest(leader, candidate, at)));
         if (leader.isEmpty() && !hasForcedFailover) {
             hasForcedFailover = true;
-            rejoinFromNowOn();
+            rejoinFromNowOn(_ -> true);
         }
     }
 
-    /** Whoever has forced a failover answers the finding {@code commits-kept} with {@code regentctl rejoin}. Nobody else does. */
-    private void rejoinFromNowOn() {
+    /** Whether the primary was lost after synchronous mode was switched on, but before it had applied that. Its last commits were acknowledged. */
+    private boolean wasReplacedWithoutSyncKey(DivergedCommits commits) {
+        return AbandonedTimelines.in(world.cluster()).promotions().stream()
+                .filter(promotion -> promotion.sync().isEmpty() && !promotion.safe())
+                .anyMatch(promotion -> commits.branch()
+                        .filter(branch -> branch.timeline() == promotion.timeline())
+                        .isPresent());
+    }
+
+    /** The operator answers the finding {@code commits-kept} with {@code regentctl rejoin} only where the manual says to expect it. */
+    private void rejoinFromNowOn(Predicate<DivergedCommits> isExpected) {
         world.scheduler().after(BETWEEN_LOOKS, Order.WORLD, SimulatedHost.ALWAYS_RUNNING, () -> {
             world.cluster().members().stream()
                     .filter(member -> member.data()
                             .divergedCommits()
                             .filter(DivergedCommits::kept)
+                            .filter(isExpected)
                             .isPresent())
                     .forEach(member -> world.store(
                             ClusterKey.ABANDONED_TIMELINES,
                             AbandonedTimelines.in(world.cluster())
                                     .withRejoining(member)
                                     .text()));
-            rejoinFromNowOn();
+            rejoinFromNowOn(isExpected);
         });
     }
 }

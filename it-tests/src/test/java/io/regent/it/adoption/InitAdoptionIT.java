@@ -76,7 +76,7 @@ class InitAdoptionIT {
 
         assertThat(adoptUnderClient(" --data-dir $DATA"))
                 .contains("synchronous_mode is off")
-                .doesNotContain("wal_log_hints", "no standby can join");
+                .doesNotContain("wal_log_hints", "no standby can join", "restart_after_crash");
 
         assertThat(changed(before, FIRST)).isSubsetOf("wal_keep_size", "hot_standby_feedback");
         assertThat(host.sql(FIRST, "SELECT string_agg(slot_name, ' ' ORDER BY slot_name) FROM pg_replication_slots"))
@@ -103,7 +103,7 @@ class InitAdoptionIT {
 
         assertThat(changed(before, SECOND))
                 .filteredOn(name -> !OF_A_MEMBER.contains(name))
-                .isSubsetOf("hot_standby_feedback");
+                .isSubsetOf("hot_standby_feedback", "restart_after_crash");
         assertSubscribesAndArchives(SECOND);
         assertThat(host.sql(SECOND, "SELECT count(*) > 0 FROM pg_logical_slot_peek_changes('etl', NULL, NULL)"))
                 .isEqualTo("t");
@@ -127,7 +127,9 @@ class InitAdoptionIT {
         String output = adoptUnderClient("");
 
         assertThat(changed(before, FIRST))
-                .containsExactlyInAnyOrder("ssl", "ssl_cert_file", "ssl_key_file", "wal_keep_size");
+                .containsExactlyInAnyOrder(
+                        "restart_after_crash", "ssl", "ssl_cert_file", "ssl_key_file", "wal_keep_size");
+        assertThat(output).contains("restart_after_crash changes to off");
         assertThat(host.sql(FIRST, "SELECT name FROM pg_settings WHERE pending_restart")
                         .lines())
                 .contains("listen_addresses", "wal_log_hints")

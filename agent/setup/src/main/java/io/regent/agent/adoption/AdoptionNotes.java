@@ -33,7 +33,8 @@ record AdoptionNotes(ServerInventory server, AdoptedSettings settings) {
                 settings.hasSynchronousStandbys()
                         ? "synchronous_standby_names stays, so synchronous_mode is off: a failover can lose commits, and the new primary's commits wait until your synchronous standbys connect to it."
                         : "Commits will wait for one standby once a member has joined (quorum commit). A session is terminated if its commit waits for longer than 10 s + 2 * ttl (regent.commit_wait_timeout).");
-        if (!server.description().parameters().containsKey("restart_after_crash")) {
+        if (!settings.hasSynchronousStandbys()
+                && !server.description().parameters().containsKey("restart_after_crash")) {
             notes.add("restart_after_crash changes to off: the agent restarts PostgreSQL after a backend has crashed.");
         }
         notes.addAll(slotNotes());

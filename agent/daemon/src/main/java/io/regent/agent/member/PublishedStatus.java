@@ -237,15 +237,9 @@ public final class PublishedStatus implements StatusSource {
                 view.health().space().map(DiskSpace::volumes).orElse(List.of())));
     }
 
-    /**
-     * Logs when writes become blocked, and when that ends. Only a fault that this member has observed itself is logged,
-     * because the steps of a switchover or failover are already in the agent log as decisions.
-     */
+    /** Logs when a fault blocks writes, and when that ends. */
     private void logFault(View view, Optional<WritesBlocked> blocked) {
-        boolean observed = BlockedWrites.faultOfLeader(view).isPresent()
-                || BlockedWrites.lostLeader(view).isPresent()
-                || BlockedWrites.probedFault(view).isPresent();
-        if (observed && blocked.isPresent() && !blocked.equals(loggedFault)) {
+        if (BlockedWrites.deserveWarning(view) && blocked.isPresent() && !blocked.equals(loggedFault)) {
             WritesBlocked fault = blocked.orElseThrow();
             LOG.warn(
                     "{}. See: regentctl list",

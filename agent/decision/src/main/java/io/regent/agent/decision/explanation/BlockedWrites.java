@@ -79,6 +79,17 @@ public final class BlockedWrites {
         return faultsOfLeader(view).findFirst();
     }
 
+    /**
+     * Whether this member has itself observed a fault that blocks writes. The steps of a switchover or failover are none. Nor is the lockout with which every
+     * restarted primary begins, unless its standbys are late.
+     */
+    public static boolean deserveWarning(View view) {
+        return faultsOfLeader(view)
+                        .anyMatch(fault -> fault.cause() != ConditionType.SYNC_STANDBY || WaitingCommits.areStuck(view))
+                || lostLeader(view).isPresent()
+                || probedFault(view).isPresent();
+    }
+
     /** All faults that block writes on this leader, the root cause first. */
     static Stream<WritesBlocked> faultsOfLeader(View view) {
         if (!view.wantsPrimary() || !holdsLease(view)) {

@@ -7,9 +7,11 @@ import io.regent.Altered;
 import io.regent.agent.decision.Views;
 import io.regent.agent.decision.Vitals;
 import io.regent.agent.decision.outage.OutageEvidence;
+import io.regent.agent.decision.sync.WaitingCommits;
 import io.regent.agent.view.DiskSpace;
 import io.regent.agent.view.LeaderFault;
 import io.regent.agent.view.ServerHealth;
+import io.regent.agent.view.UnconfirmedWal;
 import io.regent.dcs.Condition;
 import io.regent.dcs.ConditionType;
 import io.regent.dcs.Member;
@@ -45,6 +47,23 @@ class BlockedWritesTest {
     @Test
     void a_server_that_only_refuses_the_agent_blocks_no_writes() {
         assertThat(cause(leader().unresponsive(Role.PRIMARY))).isEmpty();
+    }
+
+    @Test
+    void the_lockout_after_a_restart_deserves_a_warning_only_when_the_standbys_are_late() {
+        var server =
+                (PostgresState.Running) leader().waitingFor("\"pg-1\"").view().postgres();
+        Views restarted = leader().with(new PostgresState.Running(
+                server.facts().with(Altered.with(server.facts().sync(), "lockedOut", true))));
+
+        assertThat(cause(restarted)).contains(ConditionType.SYNC_STANDBY);
+        assertThat(BlockedWrites.deserveWarning(restarted.view())).isFalse();
+
+        var waiting = new UnconfirmedWal(
+                server.facts().flushed(), Views.NOW - WaitingCommits.ACKNOWLEDGEMENT_LIMIT.toNanos());
+        restarted.remembering(past -> past.waitingCommits = Optional.of(waiting));
+
+        assertThat(BlockedWrites.deserveWarning(restarted.view())).isTrue();
     }
 
     @Test

@@ -140,7 +140,7 @@ class InitAdoptionIT {
         switchOver("b", SECOND);
         assertThat(changed(before, SECOND))
                 .filteredOn(name -> !OF_A_MEMBER.contains(name))
-                .containsExactlyInAnyOrder("ssl", "wal_log_hints");
+                .containsExactlyInAnyOrder("restart_after_crash", "ssl", "wal_log_hints");
         assertClientsFindTheSecondOverTls();
         switchOver("a", FIRST);
         assertReturnsToPlainPostgresql(before);

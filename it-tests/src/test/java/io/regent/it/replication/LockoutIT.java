@@ -83,6 +83,10 @@ class LockoutIT {
         Node standby = cluster.replicas().getFirst();
         createApplication(primary);
         StrandedLeader.of(clusters.workspace(), cluster).timeout(3_600);
+        WaitFor.until(
+                "the reload that the timeout causes",
+                WaitFor.WAIT_LIMIT,
+                () -> Sql.query(primary, "SHOW restart_after_crash").equals(List.of("off")));
 
         try (var first = connect(primary, "app");
                 var superuser = Sql.connect(primary)) {

@@ -12,11 +12,13 @@ import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
 import io.regent.it.harness.Shell;
 import io.regent.it.harness.Sql;
+import io.regent.it.harness.WaitFor;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -45,7 +47,12 @@ class UpgradeChecksIT {
         assertThat(cluster.ask("SELECT count(*) FROM pg_hba_file_rules WHERE auth_method = 'reject'"))
                 .isEqualTo("2");
         members.awaitSettled();
-        assertThat(refusal(cluster.planTo18())).contains("unix_socket_directories");
+        // The member key shows the primary one HA cycle after the health check does.
+        String refusal = WaitFor.value(
+                "a plan that finds the primary",
+                WaitFor.WAIT_LIMIT,
+                () -> Optional.of(refusal(cluster.planTo18())).filter(text -> !text.contains("no running primary")));
+        assertThat(refusal).contains("unix_socket_directories");
         Files.writeString(hba, "local all postgres trust\n" + Files.readString(hba));
         cluster.ask("SELECT pg_reload_conf()");
 

@@ -5,11 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
+import io.regent.it.harness.PostgresBinaries;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
+import io.regent.it.harness.SetupHost;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.TestClusterSettings;
 import io.regent.it.harness.WaitFor;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -78,13 +83,21 @@ class LockoutIT {
     @ParameterizedTest
     @EnumSource
     void no_retry_succeeds_on_a_commit_whose_wait_a_crash_has_ended(Victim victim) throws Exception {
-        var cluster = clusters.of(2);
+        Path gate = clusters.workspace().path("reload-gate");
+        var cluster = clusters.of(2, binariesWhoseCheckWaits(gate));
         Node primary = cluster.awaitLeader();
         Node standby = cluster.replicas().getFirst();
         createApplication(primary);
-        StrandedLeader.of(clusters.workspace(), cluster).timeout(3_600);
+        var stranded = StrandedLeader.of(clusters.workspace(), cluster);
+        cluster.ctl("pause").orFail();
+        stranded.timeout(3_600);
+        Files.createFile(gate);
+        assertThat(cluster.ctl("resume", "--wait").output())
+                .as("while PostgreSQL would still restart itself")
+                .contains("Not recognized", "by: " + primary.name());
+        Files.delete(gate);
         WaitFor.until(
-                "the reload that the timeout causes",
+                "the reload that ends the pause",
                 WaitFor.WAIT_LIMIT,
                 () -> Sql.query(primary, "SHOW restart_after_crash").equals(List.of("off")));
 
@@ -113,6 +126,15 @@ class LockoutIT {
         assertThat(retry).as("the SQLSTATE of the retry").hasValue(REJECTED);
         assertLockedOut(primary);
         assertRetryOutlastsFailover(cluster, primary, standby);
+    }
+
+    /** The agent checks the parameters with {@code postgres -C} before a reload. That does not end while the gate is there. */
+    private Path binariesWhoseCheckWaits(Path gate) throws IOException {
+        return Path.of(SetupHost.binariesWith(
+                clusters.workspace(), "postgres", """
+                while [ "$1" = -C ] && [ -e '%s' ]; do sleep 0.1; done
+                exec '%s/postgres' "$@"
+                """.formatted(gate, PostgresBinaries.folder())));
     }
 
     private static void createApplication(Node primary) throws SQLException {

@@ -46,6 +46,11 @@ public final class ServerConfiguration {
         return live.file().citus().isPresent() ? forCitus(settings) : settings;
     }
 
+    /** Whether PostgreSQL restarts itself with these settings after a backend has crashed. No lockout precedes such a start. */
+    public static boolean restartsItself(PostgresSettings settings) {
+        return !"off".equals(settings.parameters().get("restart_after_crash"));
+    }
+
     /** The configuration of pgBackRest on this member. */
     public static ManagedPgBackRest pgBackRest(
             BackupToolSettings.Managed managed, AgentSettings file, PostgresSettings server) {

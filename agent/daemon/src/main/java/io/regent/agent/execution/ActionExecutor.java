@@ -100,6 +100,7 @@ public final class ActionExecutor implements Performer {
         this.memberKey = new MemberKey(
                 agentComponents,
                 checkpoint::isPending,
+                reload::stillRestartsItself,
                 background,
                 endOfCycleWrites.slotAlarm(),
                 replacement::discardedCommits,

@@ -89,15 +89,20 @@ public final class MemberKey {
 
     private final AgentComponents agentComponents;
     private final BooleanSupplier needsCheckpoint;
+    private final BooleanSupplier stillRestartsItself;
     private final Supplier<Background> background;
     private final SlotAlarm slotAlarm;
     private final PublishedConditions conditions;
     private final Supplier<Optional<DivergedCommits>> discardedCommits;
     private final Function<View, Optional<Long>> syncGeneration;
 
+    /** What the last value said. */
+    private volatile boolean paused;
+
     MemberKey(
             AgentComponents agentComponents,
             BooleanSupplier needsCheckpoint,
+            BooleanSupplier stillRestartsItself,
             Supplier<Background> background,
             SlotAlarm slotAlarm,
             Supplier<Optional<DivergedCommits>> discardedCommits,
@@ -106,6 +111,7 @@ public final class MemberKey {
         this.discardedCommits = discardedCommits;
         this.agentComponents = agentComponents;
         this.needsCheckpoint = needsCheckpoint;
+        this.stillRestartsItself = stillRestartsItself;
         this.background = background;
         this.slotAlarm = slotAlarm;
         this.conditions = new PublishedConditions(agentComponents);
@@ -135,6 +141,8 @@ public final class MemberKey {
         List<PendingRestart> pending = server.map(ServerFacts::pendingRestart).orElse(List.of());
         Background work = background.get();
         List<Condition> found = conditions.update(view, work);
+        // "resume --wait" must not return while a crash could still show commits that no standby has.
+        paused = view.paused() || (paused && server.isPresent() && stillRestartsItself.getAsBoolean());
         return new MemberData(
                 /* connUrl= */ Optional.of(connUrl),
                 /* proxyUrl= */ local.proxyAddress().map(proxy -> "postgres://" + proxy + "/" + local.database()),
@@ -185,7 +193,7 @@ public final class MemberKey {
                         .scheduled()
                         .map(plan -> PublishedValues.schedule(plan.restart(), plan.postmasterStart())),
                 /* tags= */ tags.values(),
-                /* pause= */ view.paused(),
+                /* pause= */ paused,
                 /* vipProblem= */ Condition.detailOf(ConditionType.VIP_PROBLEM, found),
                 /* cannotHoldVip= */ Condition.detailOf(ConditionType.CANNOT_HOLD_VIP, found)
                         .isPresent(),

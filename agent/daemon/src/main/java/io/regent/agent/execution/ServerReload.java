@@ -61,6 +61,12 @@ public final class ServerReload {
                 || !ServerConfiguration.of(settings).equals(appliedSettings);
     }
 
+    /** Whether PostgreSQL would restart itself after a crash only because a reload is still due, as just after a pause. */
+    public boolean stillRestartsItself() {
+        return ServerConfiguration.restartsItself(appliedSettings)
+                && !ServerConfiguration.restartsItself(ServerConfiguration.of(settings));
+    }
+
     /** Reloads PostgreSQL if that is due. Call it only from a task or maintenance job of the {@link BackgroundTaskRunner}. */
     public Outcome run() {
         if (!isDue()) {

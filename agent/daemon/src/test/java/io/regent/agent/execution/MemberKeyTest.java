@@ -145,6 +145,7 @@ class MemberKeyTest {
             String record = DcsValueFormat.member(new MemberKey(
                             tagged.agentComponents,
                             () -> true,
+                            () -> false,
                             () -> IDLE,
                             new SlotAlarm(),
                             Optional::empty,
@@ -201,6 +202,7 @@ class MemberKeyTest {
         assertThat(DcsValueFormat.member(new MemberKey(
                                 node.agentComponents,
                                 () -> false,
+                                () -> false,
                                 () -> background,
                                 new SlotAlarm(),
                                 Optional::empty,
@@ -222,7 +224,13 @@ class MemberKeyTest {
     @Test
     void a_condition_keeps_its_time_and_changes_the_key_only_when_it_changes() {
         var key = new MemberKey(
-                node.agentComponents, () -> false, () -> IDLE, new SlotAlarm(), Optional::empty, _ -> Optional.empty());
+                node.agentComponents,
+                () -> false,
+                () -> false,
+                () -> IDLE,
+                new SlotAlarm(),
+                Optional::empty,
+                _ -> Optional.empty());
         Function<PostgresState, MemberData> minuteLater = server -> {
             node.postgres.is(server);
             node.clock.advance(Duration.ofMinutes(1));
@@ -303,6 +311,7 @@ class MemberKeyTest {
     private static Map<String, Object> record(FakeNode of) {
         return JsonBinding.toMap(new MemberKey(
                         of.agentComponents,
+                        () -> false,
                         () -> false,
                         () -> IDLE,
                         new SlotAlarm(),

@@ -157,6 +157,30 @@ class LockoutScenariosTest {
     }
 
     @Test
+    void a_crash_begins_the_lockout_as_soon_as_the_primary_has_reported_the_end_of_a_pause() {
+        Play.play(timeout(3_600, true), stage -> {
+            stage.runFor(MINUTE);
+            SimulatedNode primary = leader(stage);
+            BooleanSupplier reportsPause = () ->
+                    stage.world().cluster().member(primary.name()).orElseThrow().pause();
+            stage.happen(Kind.PAUSE, primary.name(), MINUTE);
+            assertThat(stage.runUntil(reportsPause, MINUTE)).isTrue();
+            standbys(stage, primary).forEach(node -> stage.happen(Kind.POWER_CUT, node.name(), Duration.ofMinutes(5)));
+            stage.runUntil(() -> !stage.world().settings().orElseThrow().paused(), MINUTES);
+            primary.disk().stall(Duration.ofSeconds(1));
+            assertThat(stage.runUntil(() -> !reportsPause.getAsBoolean(), MINUTES))
+                    .as(stage::story)
+                    .isTrue();
+            BooleanSupplier shown = showsUnreplicatedCommit(stage, primary);
+
+            primary.server().loseBackend();
+
+            assertThat(stage.runUntil(shown, MINUTES)).as(stage::story).isFalse();
+            assertWritesResume(stage, shown);
+        });
+    }
+
+    @Test
     void a_primary_that_may_commit_alone_admits_clients_when_it_does() {
         Play.play(2, timeout(1, false), stage -> {
             SimulatedNode primary = loseStandbys(stage, Duration.ofHours(1));

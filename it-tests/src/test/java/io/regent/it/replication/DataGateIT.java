@@ -364,7 +364,8 @@ class DataGateIT {
                 WAIT_LIMIT,
                 () -> Sql.query(standby, ROWS).contains("1005"));
         pgCtl(leader, "stop");
-        Shell.run("rm", "-rf", leader.dataDirectory().toString()).orFail();
+        // Renamed, not deleted: an agent that sees no data directory stops the server, also in a pause.
+        Files.move(leader.dataDirectory(), sibling(leader, ".lost"));
         Files.move(snapshot, leader.dataDirectory());
         pgCtl(leader, "start");
         cluster.awaitLeader(leader);

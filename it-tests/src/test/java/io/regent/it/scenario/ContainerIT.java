@@ -96,7 +96,7 @@ class ContainerIT {
                 List.of(member("node-1", network), member("node-2", network), member(HARDENED, network)));
         Startables.deepStart(members.stream().map(Member::container)).join();
         var killed = awaitPrimary(members);
-        awaitStreaming(members, 2);
+        awaitQuorumStandbys(members, 2);
         var data = killed.run(IDENTITY_OF_DATA);
 
         engine().killContainerCmd(killed.container().getContainerId()).exec();
@@ -106,7 +106,7 @@ class ContainerIT {
         var successor = member(killed.name(), network);
         successor.container().start();
         members.add(successor);
-        awaitStreaming(members, 2);
+        awaitQuorumStandbys(members, 2);
         assertThat(successor.run(IDENTITY_OF_DATA))
                 .as("the new container goes on with the data")
                 .isEqualTo(data);
@@ -132,7 +132,7 @@ class ContainerIT {
                         primary.run(
                                 "exec 2>&1; regentctl upgrade run demo --to 18 --force && regentctl upgrade finish demo --force; echo exit $?"))
                 .endsWith("exit 0");
-        awaitStreaming(members, 2);
+        awaitQuorumStandbys(members, 2);
         for (Member member : members) {
             stop(member.container().getContainerId());
             member.container().stop();
@@ -178,7 +178,7 @@ class ContainerIT {
         }
         Startables.deepStart(members.stream().map(Member::container)).join();
         awaitPrimary(members);
-        awaitStreaming(members, 2);
+        awaitQuorumStandbys(members, 2);
         return members;
     }
 
@@ -303,12 +303,14 @@ class ContainerIT {
                         .findFirst());
     }
 
-    private static void awaitStreaming(List<Member> members, int standbys) {
-        WaitFor.until("%d standbys to stream".formatted(standbys), WAIT_LIMIT, () -> {
+    /** A standby that streams can be promoted only once the sync key lists it. */
+    private static void awaitQuorumStandbys(List<Member> members, int standbys) {
+        WaitFor.until("%d quorum standbys to stream".formatted(standbys), WAIT_LIMIT, () -> {
             var answer = members.getFirst().ask("/cluster");
             var cluster = new Rest.RestResponse(200, answer.substring(answer.indexOf("\r\n\r\n"))).json();
             return StreamSupport.stream(cluster.path("members").spliterator(), false)
                             .filter(member -> member.path("state").asString().equals("streaming"))
+                            .filter(member -> member.path("role").asString().equals("quorum_standby"))
                             .count()
                     == standbys;
         });

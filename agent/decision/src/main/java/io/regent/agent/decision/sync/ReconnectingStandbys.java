@@ -6,6 +6,7 @@ import io.regent.agent.view.Peers;
 import io.regent.agent.view.View;
 import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
+import io.regent.dcs.MemberRole;
 import io.regent.dcs.MemberState;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.Role;
@@ -145,10 +146,13 @@ public final class ReconnectingStandbys {
 
     /** Whether the member is on its way through a normal stop and start, as the former primary is after a switchover. After a failover it has work to do. */
     static boolean isRestarting(Member member) {
+        // Crash recovery in single-user mode shows as a start of a member that is still demoted.
+        boolean isDown = member.isIn(MemberState.STOPPED)
+                || (member.isIn(MemberState.STARTING) && member.role().equals(Optional.of(MemberRole.DEMOTED)));
         return member.problem().isEmpty()
-                && (member.isIn(MemberState.STOPPING, MemberState.STARTING, MemberState.RESTARTING)
-                        || (member.isIn(MemberState.STOPPED)
-                                && member.data().progress().isEmpty()));
+                && (isDown
+                        ? member.data().progress().isEmpty()
+                        : member.isIn(MemberState.STOPPING, MemberState.STARTING, MemberState.RESTARTING));
     }
 
     /**

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -153,6 +154,18 @@ class SyncMaintenanceTest {
         writes(missedFor(disconnected().withMember("pg-1", stopped).withPeer("pg-1", restarting), 10), 0);
         writes(disconnected().withMember("pg-1", stopped).withPeer("pg-1", new PeerAnswer.Unreached("refused")), 0);
         writes(disconnected().withMember("pg-1", Map.of("state", "stopped", "problem", "disk full")), 0);
+    }
+
+    @Test
+    void a_former_primary_in_crash_recovery_is_not_waited_for_as_a_starting_standby_is() {
+        var down = new PeerAnswer.Unreached("its PostgreSQL is down", true);
+        Map<String, Object> progress = Map.of("work", "recovery", "phase", "crash recovery");
+        Function<String, Views> recovering = role -> disconnected()
+                .withMember("pg-1", Map.of("state", "starting", "role", role, "progress", progress))
+                .withPeer("pg-1", down);
+
+        writes(recovering.apply("demoted"), 0);
+        assertThat(Decider.decide(recovering.apply("replica").view()).rule()).isEqualTo(Rule.AWAIT_RECONNECT);
     }
 
     @Test

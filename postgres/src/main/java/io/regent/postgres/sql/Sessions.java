@@ -37,6 +37,9 @@ public final class Sessions {
     private static final String APPLICATION = "Regent";
     private static final String REPLICATION = "replication";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
+
+    /** For the handshake, not the login. The HA cycle waits for it, and on the local host the kernel completes it at once or drops it. */
+    private static final Duration MONITORING_CONNECT_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration SOCKET_TIMEOUT_MARGIN = Duration.ofSeconds(5);
 
     /**
@@ -142,6 +145,7 @@ public final class Sessions {
                 superuser -> {
                     Properties properties = properties(superuser, Optional.of(statementTimeout));
                     properties.setProperty("options", SessionDefaults.forReading(Optional.of(statementTimeout)));
+                    properties.setProperty("connectTimeout", Long.toString(MONITORING_CONNECT_TIMEOUT.toSeconds()));
                     return local(settings, endpoint, settings.database(), properties);
                 });
     }

@@ -118,7 +118,12 @@ public final class ConnectionProbe extends RepeatedProbe {
         return failedSessions.filter(series -> series.lasting().compareTo(FAILURE_INTERVAL) >= 0);
     }
 
-    /** Whether the server is not overloaded. A postmaster sleeps only while its listen queue is empty. */
+    /** Whether the postmaster was last seen asleep. It sleeps only while its listen queue is empty. */
+    boolean postmasterSlept() {
+        return postmasterSlept;
+    }
+
+    /** Whether the server is not overloaded. */
     boolean hasSpareCapacity() {
         return postmasterSlept && promptSessions == PROMPT_SESSIONS;
     }
@@ -227,7 +232,7 @@ public final class ConnectionProbe extends RepeatedProbe {
     /** Records the postmaster's state right before a connection is opened. */
     private synchronized void recordBaseline(long now) {
         Optional<Activity> activity = server.activity().get();
-        postmasterSlept = activity.map(Activity::state).equals(Optional.of(Activity.State.ASLEEP));
+        postmasterSlept = isAsleep(activity);
         stall = stall.flatMap(current -> current.extended(activity, now, ttl.get()))
                 .or(() -> PostmasterStall.beginning(activity, now));
     }
@@ -239,6 +244,7 @@ public final class ConnectionProbe extends RepeatedProbe {
     private synchronized void sample() {
         Optional<Activity> activity = serverRuns ? server.activity().get() : Optional.empty();
         long now = clock.nanos();
+        postmasterSlept = isAsleep(activity);
         stall = stall.flatMap(current -> current.extended(activity, now, ttl.get()))
                 .or(() -> PostmasterStall.beginning(activity, now).filter(PostmasterStall::isStopped));
         boolean hung = hungFor.isPresent();
@@ -247,10 +253,14 @@ public final class ConnectionProbe extends RepeatedProbe {
         if (!hung && hungFor.isPresent()) {
             LOG.warn(
                     "The postmaster hangs: it has not run for {} ms while a new connection is waiting."
-                            + " Check whether the process is stopped or blocked on storage",
+                            + " Check whether the process is stopped or blocked on storage, or a firewall drops local connections",
                     hungFor.orElseThrow().toMillis());
             wakeLoop.run();
         }
+    }
+
+    private static boolean isAsleep(Optional<Activity> activity) {
+        return activity.map(Activity::state).equals(Optional.of(Activity.State.ASLEEP));
     }
 
     /** Counts a failed connection, and returns whether the server is running and should have responded. */

@@ -64,6 +64,7 @@ public record ServerProbes(
                 connections.failedSessions(),
                 takeover.readiness(),
                 takeover.refusingLeader(),
+                connections.postmasterSlept(),
                 connections.hasSpareCapacity());
     }
 

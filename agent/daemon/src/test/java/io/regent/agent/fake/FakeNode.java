@@ -61,6 +61,7 @@ public final class FakeNode implements AutoCloseable {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            true,
             true);
 
     public final ManualClock clock = new ManualClock();

@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param failedSessions present while new sessions fail
  * @param readiness present if this member has just checked itself during an outage of the leader
  * @param refusingLeader the leader, if new sessions from this host keep failing there
+ * @param postmasterSlept whether the postmaster was last seen asleep, as it is only while its listen queue is empty
  * @param hasSpareCapacity whether all recent local sessions began promptly, so that load does not explain failures from other hosts
  */
 public record ServerHealth(
@@ -46,6 +47,7 @@ public record ServerHealth(
         Optional<FailedSessions> failedSessions,
         Optional<Readiness> readiness,
         Optional<MemberName> refusingLeader,
+        boolean postmasterSlept,
         boolean hasSpareCapacity) {
 
     public ServerHealth {

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Commits wait for standbys: what the leader does about it, who may race, and what comes before the first commit (T12a). */
-final class RowsOfSynchronous {
+public final class RowsOfSynchronous {
 
     private static final String HERE = "0/3000000";
 
@@ -250,7 +250,7 @@ final class RowsOfSynchronous {
     }
 
     /** The fields of a standby that cannot connect to pg-2, and could succeed it or follow the other standby. */
-    static Map<String, Object> readyToLead(String other) {
+    public static Map<String, Object> readyToLead(String other) {
         return Map.of(
                 "failover_obstacles",
                 List.of(),

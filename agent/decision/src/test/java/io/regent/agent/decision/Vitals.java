@@ -30,6 +30,7 @@ public final class Vitals {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            true,
             true);
 
     private Vitals() {}

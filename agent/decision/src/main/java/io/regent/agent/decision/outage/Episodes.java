@@ -174,10 +174,10 @@ public final class Episodes {
                 .isPresent();
     }
 
-    /** A server that is too busy to accept its own agent's connections is overloaded, not cut off. */
+    /** A server that is too busy to accept its own agent's connections is overloaded, not cut off. But a firewall can drop those too. */
     private static boolean isPortBlockedForAll(View view) {
         return allStandbysReport(view, ConditionType.PORT_BLOCKED)
-                && view.health().failedConnections() == 0;
+                && (view.health().failedConnections() == 0 || view.health().postmasterSlept());
     }
 
     /** Open sessions may still commit, so only the server's spare capacity tells this from overload. */

@@ -8,12 +8,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.regent.Altered;
 import io.regent.Spec;
 import io.regent.agent.decision.Action;
+import io.regent.agent.decision.RowsOfSynchronous;
 import io.regent.agent.decision.Rule;
 import io.regent.agent.decision.Servers;
 import io.regent.agent.decision.Views;
 import io.regent.agent.decision.Vitals;
 import io.regent.agent.decision.explanation.MemberProblem;
 import io.regent.agent.decision.members.MemberSelection;
+import io.regent.agent.decision.outage.LeaderOutage;
 import io.regent.agent.decision.outage.OutageEvidence;
 import io.regent.agent.view.Demotion;
 import io.regent.agent.view.Outage;
@@ -21,11 +23,15 @@ import io.regent.agent.view.ServerHealth;
 import io.regent.agent.view.Task;
 import io.regent.dcs.Condition;
 import io.regent.dcs.ConditionType;
+import io.regent.dcs.Defaults;
+import io.regent.dcs.SynchronousMode;
 import io.regent.postgres.ControlData;
 import io.regent.postgres.Role;
 import io.regent.settings.FencingSettings;
+import io.regent.settings.SynchronousSettings;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 /** The server runs and is not well. */
@@ -51,6 +57,26 @@ class UnhealthyServerTest {
                 .extracting(Condition::type)
                 .containsExactly(ConditionType.RECENT_SESSION_FAILURES);
         assertThat(OutageEvidence.conditions(leader(onHungDisk).view())).isEmpty();
+    }
+
+    @Test
+    void a_firewall_that_also_drops_the_agents_sessions_is_told_from_overload_by_the_sleeping_postmaster() {
+        ServerHealth dropped = Vitals.with("failedConnections", 1);
+        Function<ServerHealth, Optional<Outage>> reason = health -> LeaderOutage.reason(seenBy("pg-2")
+                .unresponsive(Role.PRIMARY)
+                .whileLeaseIsMine()
+                .with(health)
+                .with(settings -> settings.defaults = Defaults.REGENT)
+                .synchronous(new SynchronousSettings(SynchronousMode.QUORUM, true, 1, -1))
+                .promising("pg-2", 1, "pg-1", "pg-3")
+                .withMember("pg-1", RowsOfSynchronous.readyToLead("pg-3"))
+                .withMember("pg-3", RowsOfSynchronous.readyToLead("pg-1"))
+                .remembering(past -> past.suffering(Outage.UNREACHABLE, Duration.ofSeconds(20)))
+                .view());
+
+        assertThat(reason.apply(dropped)).contains(Outage.UNREACHABLE);
+        assertThat(reason.apply(Altered.with(dropped, "postmasterSlept", false)))
+                .isEmpty();
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.regent.postgres.control.DataDirectory;
 import io.regent.postgres.error.ErrorText;
 import io.regent.postgres.progress.ProgressMeter;
 import io.regent.postgres.server.PostgresTools;
+import io.regent.postgres.wal.WalSegment;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.sql.SQLException;
@@ -95,7 +96,10 @@ public final class LocalStandbyRepair implements StandbyRepair {
         long needed = local.firstIncomplete(upstreamWal);
         boolean waits =
                 local.replaying().filter(replaying -> replaying < needed).isEmpty();
-        return waits && upstreamWal.hasRemoved(needed) ? Optional.of(needed) : Optional.empty();
+        WalSegment latest = upstreamWal.segment(needed);
+        boolean isRemoved = waits
+                && (local.files().isWritten(latest) ? upstreamWal.hasRemoved(latest) : upstreamWal.hasRemoved(needed));
+        return isRemoved ? Optional.of(needed) : Optional.empty();
     }
 
     @Override

@@ -39,9 +39,14 @@ public record UpstreamWal(LeaderProbe probe, Upstream server, TimelineHistory hi
 
     /** Whether the server has written the segment with this number, and has removed it since. */
     boolean hasRemoved(long number) throws SQLException {
-        var start = new Lsn(number * segmentBytes);
-        var firstByte = new WalPosition(history.at(new Lsn(start.position() + 1)), start);
-        return end.isAfter(start) && probe.walOf(server).read(firstByte, 1).isEmpty();
+        return hasRemoved(new WalSegment(history.at(new Lsn(number * segmentBytes + 1)), number));
+    }
+
+    /** The same for a standby that asks on this timeline. After two promotions within a segment, the server can send it only on the later ones. */
+    boolean hasRemoved(WalSegment segment) throws SQLException {
+        var firstByte = new WalPosition(segment.timeline(), new Lsn(segment.number() * segmentBytes));
+        return end.isAfter(firstByte.lsn())
+                && probe.walOf(server).read(firstByte, 1).isEmpty();
     }
 
     @Override

@@ -40,6 +40,7 @@ public final class Sessions {
 
     /** For the handshake, not the login. The HA cycle waits for it, and on the local host the kernel completes it at once or drops it. */
     private static final Duration MONITORING_CONNECT_TIMEOUT = Duration.ofSeconds(1);
+
     private static final Duration SOCKET_TIMEOUT_MARGIN = Duration.ofSeconds(5);
 
     /**

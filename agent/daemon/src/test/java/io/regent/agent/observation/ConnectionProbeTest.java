@@ -146,6 +146,16 @@ class ConnectionProbeTest {
         assertThat(probe.hasSpareCapacity()).isEqualTo(spare);
     }
 
+    @Test
+    void a_postmaster_that_falls_asleep_while_a_session_waits_has_an_empty_listen_queue() {
+        activity = millis -> seen(millis == 0 ? State.RUNNABLE : State.ASLEEP, 7 + millis);
+        var probe = probe(3);
+
+        probe.check();
+
+        assertThat(probe.postmasterSlept()).isTrue();
+    }
+
     /** However short the lease is, six failures take a minute and a half. */
     private void isOnlyCounted() {
         var probe = probe(3);

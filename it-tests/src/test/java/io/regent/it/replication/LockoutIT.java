@@ -92,14 +92,8 @@ class LockoutIT {
         cluster.ctl("pause").orFail();
         stranded.timeout(3_600);
         Files.createFile(gate);
-        assertThat(cluster.ctl("resume", "--wait").output())
-                .as("while PostgreSQL would still restart itself")
-                .contains("Not recognized", "by: " + primary.name());
-        Files.delete(gate);
-        WaitFor.until(
-                "the reload that ends the pause",
-                WaitFor.WAIT_LIMIT,
-                () -> Sql.query(primary, "SHOW restart_after_crash").equals(List.of("off")));
+        assertThat(cluster.ctl("resume").output()).startsWith("Success");
+        assertThat(Sql.query(primary, "SHOW restart_after_crash")).containsExactly("off");
 
         try (var first = connect(primary, "app");
                 var superuser = Sql.connect(primary)) {
@@ -128,11 +122,11 @@ class LockoutIT {
         assertRetryOutlastsFailover(cluster, primary, standby);
     }
 
-    /** The agent checks the parameters with {@code postgres -C} before a reload. That does not end while the gate is there. */
+    /** The agent checks the parameters with {@code postgres -C} before a reload. If the gate is there, one such check outlasts a status query. */
     private Path binariesWhoseCheckWaits(Path gate) throws IOException {
         return Path.of(SetupHost.binariesWith(
                 clusters.workspace(), "postgres", """
-                while [ "$1" = -C ] && [ -e '%s' ]; do sleep 0.1; done
+                if [ "$1" = -C ] && rm '%s' 2>/dev/null; then sleep 7; fi
                 exec '%s/postgres' "$@"
                 """.formatted(gate, PostgresBinaries.folder())));
     }

@@ -22,6 +22,7 @@ import io.regent.dcs.Damage;
 import io.regent.dcs.DivergedCommits;
 import io.regent.dcs.Fitness;
 import io.regent.dcs.HostPort;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberData;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.PrimaryService;
@@ -141,8 +142,10 @@ public final class MemberKey {
         List<PendingRestart> pending = server.map(ServerFacts::pendingRestart).orElse(List.of());
         Background work = background.get();
         List<Condition> found = conditions.update(view, work);
-        // "resume --wait" must not return while a crash could still show commits that no standby has.
-        paused = view.paused() || (paused && server.isPresent() && stillRestartsItself.getAsBoolean());
+        // A resume must not succeed while a crash could still show commits that no standby has.
+        boolean wasPaused =
+                paused || view.cluster().member(view.me()).filter(Member::pause).isPresent();
+        paused = view.paused() || (wasPaused && hasPostmaster(view) && stillRestartsItself.getAsBoolean());
         return new MemberData(
                 /* connUrl= */ Optional.of(connUrl),
                 /* proxyUrl= */ local.proxyAddress().map(proxy -> "postgres://" + proxy + "/" + local.database()),
@@ -274,5 +277,9 @@ public final class MemberKey {
                 || running.task() == Task.PROMOTE
                 || running.task() == Task.COPY_SLOTS
                 || running.task() == Task.FETCH_WAL;
+    }
+
+    private static boolean hasPostmaster(View view) {
+        return view.postgres().isUp() || view.postgres() instanceof PostgresState.Starting;
     }
 }

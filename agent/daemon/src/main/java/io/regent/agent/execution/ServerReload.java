@@ -22,6 +22,7 @@ public final class ServerReload {
     private volatile PostgresSettings appliedSettings;
     private volatile boolean operatorRequested;
     private volatile boolean adoptionRequested;
+    private volatile boolean mayRestartItself;
     private final AtomicLong requestCounter = new AtomicLong();
     private volatile long lastCompletedRequest;
 
@@ -35,6 +36,7 @@ public final class ServerReload {
         this.whenReloaded = whenReloaded;
         this.postgres = postgres;
         this.appliedSettings = ServerConfiguration.of(settings);
+        this.mayRestartItself = ServerConfiguration.restartsItself(appliedSettings);
     }
 
     /** Requests a reload for an operator, even if nothing has changed. Thread-safe. */
@@ -44,6 +46,7 @@ public final class ServerReload {
 
     /** Requests a reload of a server that this agent has not started, which may have other settings. Thread-safe. */
     public void requestForAdoption() {
+        mayRestartItself = true;
         adoptionRequested = true;
     }
 
@@ -61,10 +64,9 @@ public final class ServerReload {
                 || !ServerConfiguration.of(settings).equals(appliedSettings);
     }
 
-    /** Whether PostgreSQL would restart itself after a crash only because a reload is still due, as just after a pause. */
+    /** Whether PostgreSQL may restart itself after a crash only because a reload is still due, as just after a pause. */
     public boolean stillRestartsItself() {
-        return ServerConfiguration.restartsItself(appliedSettings)
-                && !ServerConfiguration.restartsItself(ServerConfiguration.of(settings));
+        return mayRestartItself && !ServerConfiguration.restartsItself(ServerConfiguration.of(settings));
     }
 
     /** Reloads PostgreSQL if that is due. Call it only from a task or maintenance job of the {@link BackgroundTaskRunner}. */
@@ -82,6 +84,7 @@ public final class ServerReload {
         Outcome outcome = postgres.reload(wanted);
         if (outcome instanceof Outcome.Done) {
             appliedSettings = wanted;
+            mayRestartItself = ServerConfiguration.restartsItself(wanted);
             lastCompletedRequest = requested;
             checkConfigFiles();
             if (changed) {

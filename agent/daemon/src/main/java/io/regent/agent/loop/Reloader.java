@@ -118,7 +118,9 @@ public final class Reloader {
      */
     public void apply() {
         agentComponents.dcs().setTimeout(settings.lease().retryTimeout());
-        if (server.isDue()) {
+        if (server.stillRestartsItself()) {
+            agentComponents.taskRunner().queueUrgentMaintenance("reload", this::applyToServer);
+        } else if (server.isDue()) {
             agentComponents.taskRunner().queueMaintenance("reload", this::applyToServer);
         }
     }

@@ -13,10 +13,12 @@ import io.regent.dcs.MemberData;
 import io.regent.dcs.RegentVersion;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.wire.DcsValueFormat;
+import io.regent.postgres.ControlData;
 import io.regent.postgres.ListenAddresses;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplicationSlot;
+import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.WorkProgress;
 import io.regent.transport.json.Json;
@@ -132,6 +134,36 @@ class MemberKeyTest {
         assertThat(record())
                 .contains("\"state\":\"stopped\",\"role\":\"uninitialized\"")
                 .doesNotContain("xlog");
+    }
+
+    @Test
+    void a_restarted_agent_reports_the_end_of_a_pause_only_after_it_has_reloaded_the_server() {
+        node.postgres.is(Samples.primary(1));
+        node.dcs.put(FakeNode.PREFIX + "config", "{\"regent\":{\"commit_wait_timeout\":20}}");
+        node.dcs.put(FakeNode.PREFIX + "members/node-1", "{\"pause\":true}");
+        var view = node.view();
+        var reload = new ServerReload(node.settings, node.postgres, () -> {});
+        var key = new MemberKey(
+                node.agentComponents,
+                () -> false,
+                reload::stillRestartsItself,
+                () -> IDLE,
+                new SlotAlarm(),
+                Optional::empty,
+                _ -> Optional.empty());
+        new ServerAdoption(reload).onCycleEnd(view);
+
+        assertThat(key.beforeEndOfCycle(view, MemberKey.Announcement.NONE).pause())
+                .isTrue();
+        node.postgres.is(new PostgresState.Unresponsive(
+                Role.PRIMARY, Samples.STARTED, Samples.control(ControlData.State.IN_PRODUCTION, 1), "it hangs", false));
+        assertThat(key.beforeEndOfCycle(node.view(), MemberKey.Announcement.NONE)
+                        .pause())
+                .as("while the server does not answer")
+                .isTrue();
+        reload.run();
+        assertThat(key.beforeEndOfCycle(view, MemberKey.Announcement.NONE).pause())
+                .isFalse();
     }
 
     @Spec("HA-160")

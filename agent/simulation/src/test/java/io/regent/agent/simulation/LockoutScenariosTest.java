@@ -16,7 +16,9 @@ import io.regent.postgres.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -177,6 +179,27 @@ class LockoutScenariosTest {
 
             assertThat(stage.runUntil(shown, MINUTES)).as(stage::story).isFalse();
             assertWritesResume(stage, shown);
+        });
+    }
+
+    @Test
+    void a_standby_that_is_promoted_at_the_end_of_a_pause_has_applied_that_end() {
+        Play.play(timeout(3_600, true), stage -> {
+            stage.runFor(MINUTE);
+            SimulatedNode former = leader(stage);
+            stage.happen(Kind.PAUSE, former.name(), MINUTES);
+            stage.runFor(Duration.ofSeconds(20));
+            stage.happen(Kind.POWER_CUT, former.name(), Duration.ofMinutes(5));
+            Supplier<Optional<SimulatedNode>> promoted = () -> standbys(stage, former).stream()
+                    .filter(node -> node.server().runsAs(Role.PRIMARY))
+                    .findFirst();
+            assertThat(stage.runUntil(() -> promoted.get().isPresent(), Duration.ofMinutes(4)))
+                    .as(stage::story)
+                    .isTrue();
+
+            assertThat(promoted.get().orElseThrow().server().parameters().restartsAfterCrash())
+                    .as(stage::story)
+                    .isFalse();
         });
     }
 

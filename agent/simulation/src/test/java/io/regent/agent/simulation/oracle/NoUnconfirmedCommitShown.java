@@ -4,6 +4,7 @@ import io.regent.agent.simulation.server.Server;
 import io.regent.agent.simulation.server.Wal;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.World;
+import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.Role;
 import java.time.Duration;
@@ -17,7 +18,7 @@ import java.util.Optional;
  */
 final class NoUnconfirmedCommitShown implements Oracle {
 
-    /** The agent needs this long to apply the end of a pause to PostgreSQL. */
+    /** How long the member key may go on reporting a pause that has ended. A resume succeeds only after that. */
     private static final Duration AFTER_PAUSE = Duration.ofSeconds(30);
 
     /** The WAL of each member up to its last commit whose wait has ended, while no other member has that commit. */
@@ -45,7 +46,11 @@ final class NoUnconfirmedCommitShown implements Oracle {
                         .filter(_ -> hasTimeout(world))
                         .ifPresent(
                                 data -> unconfirmed.put(node.name(), data.wal().upTo(end))));
-        if (node.sightings().lastCycle().filter(cycle -> cycle.view().paused()).isPresent()) {
+        boolean isPaused = node.sightings()
+                .lastCycle()
+                .filter(cycle -> cycle.view().paused())
+                .isPresent();
+        if (isPaused) {
             excusedUntil.put(node.name(), world.now() + AFTER_PAUSE.toNanos());
         }
         Wal commit = unconfirmed.get(node.name());
@@ -54,7 +59,12 @@ final class NoUnconfirmedCommitShown implements Oracle {
         }
         boolean commitsAlone = server.runsAs(Role.PRIMARY) && !server.commits().areNamesInEffect();
         if (commitsAlone
-                || world.now() < excusedUntil.getOrDefault(node.name(), 0L)
+                || isPaused
+                || (world.now() < excusedUntil.getOrDefault(node.name(), 0L)
+                        && world.cluster()
+                                .member(node.name())
+                                .filter(Member::pause)
+                                .isPresent())
                 || world.nodes().stream().anyMatch(other -> holds(other, commit) != other.equals(node))) {
             unconfirmed.remove(node.name());
             return Optional.empty();

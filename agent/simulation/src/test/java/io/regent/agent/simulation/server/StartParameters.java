@@ -59,7 +59,7 @@ public final class StartParameters {
         recordedConnections = running.maxConnections();
     }
 
-    boolean restartsAfterCrash() {
+    public boolean restartsAfterCrash() {
         return restartsAfterCrash;
     }
 

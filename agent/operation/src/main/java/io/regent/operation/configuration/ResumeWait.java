@@ -4,6 +4,7 @@ import io.regent.dcs.Cluster;
 import io.regent.dcs.Deadline;
 import io.regent.dcs.DynamicConfig;
 import io.regent.dcs.Member;
+import io.regent.dcs.MemberName;
 import io.regent.dcs.MemberRole;
 import io.regent.dcs.MonotonicClock;
 import io.regent.settings.ClusterSettings;
@@ -38,18 +39,25 @@ public record ResumeWait(Supplier<Optional<Cluster>> read, MonotonicClock clock,
             return Optional.empty();
         }
         Duration limit = settings.timing().loopWait().plus(RELOAD_TIMEOUT);
-        var end = Deadline.after(clock.nanos(), limit);
-        Cluster cluster = before;
-        while (pausedPrimary(cluster).isPresent()
-                && !end.passedAt(clock.nanos())
-                && !Thread.currentThread().isInterrupted()) {
-            sleep.accept(POLL_INTERVAL);
-            cluster = read.get().orElse(cluster);
-        }
-        return pausedPrimary(cluster)
+        return pausedPrimary(before)
+                .filter(primary -> !confirms(primary.name(), Deadline.after(clock.nanos(), limit)))
                 .map(late -> ("The change is saved, but %s has not applied the end of the pause within %d s."
-                                + " Until it has, a crash there can show clients commits that no standby has. Check its agent and log")
+                                + " Until it has, a crash there can show clients commits that a failover loses. Start its agent, or stop PostgreSQL there")
                         .formatted(late.name(), limit.toSeconds()));
+    }
+
+    /** An expired member key confirms nothing: PostgreSQL may run on without its agent. */
+    private boolean confirms(MemberName primary, Deadline end) {
+        while (!end.passedAt(clock.nanos()) && !Thread.currentThread().isInterrupted()) {
+            sleep.accept(POLL_INTERVAL);
+            if (read.get()
+                    .flatMap(cluster -> cluster.member(primary))
+                    .filter(member -> !member.pause())
+                    .isPresent()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** A standby applies the resume before its promotion, and Patroni has no lockout. A primary can have lost its lease during the pause. */

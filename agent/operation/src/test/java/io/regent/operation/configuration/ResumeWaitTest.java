@@ -46,6 +46,12 @@ class ResumeWaitTest {
     }
 
     @Test
+    void nor_do_the_expired_keys_of_a_frozen_agent() {
+        assertThat(await(cluster("a", PAUSED_PRIMARY), RESUMED, () -> Optional.of(Cluster.EMPTY)))
+                .isPresent();
+    }
+
+    @Test
     void nothing_waits_in_a_pause_or_without_the_timeout() {
         Cluster paused = cluster("a", PAUSED_PRIMARY);
 

@@ -176,7 +176,7 @@ paths:
         '411': {$ref: '#/components/responses/ErrorPage'}
         '413': {$ref: '#/components/responses/ErrorPage'}
         '422': {$ref: '#/components/responses/Refusal'}
-        '503': {$ref: '#/components/responses/ResumeOrErrorPage'}
+        '503': {$ref: '#/components/responses/ErrorPage'}
     put:
       tags: [configuration]
       summary: Replace the dynamic configuration
@@ -191,7 +191,6 @@ paths:
         '413': {$ref: '#/components/responses/ErrorPage'}
         '422': {$ref: '#/components/responses/Refusal'}
         '502': {$ref: '#/components/responses/ErrorPage'}
-        '503': {$ref: '#/components/responses/ResumeOrErrorPage'}
   /switchover:
     post:
       tags: [leadership]
@@ -1003,9 +1002,6 @@ components:
       description: The reason as plain text; an HTML page if the request body is malformed.
       content:
         text/html: {schema: {type: string}}
-    ResumeOrErrorPage:
-      description: Plain text if the change is saved, but the primary has not applied the end of a pause. An HTML page if the DCS has failed.
-      content: {text/html: {schema: {type: string}}}
     NotAuthenticated:
       description: One sentence.
       headers:

@@ -48,20 +48,6 @@ class EditConfigTest {
     }
 
     @Test
-    void the_end_of_a_pause_is_an_error_until_the_primary_has_applied_it() {
-        String paused = "{\"pause\":true,\"loop_wait\":1,\"regent\":{\"commit_wait_timeout\":20}}";
-        cli.put("config", paused)
-                .put("members/a", "{\"regent\":\"0.5.0\",\"role\":\"primary\",\"state\":\"running\",\"pause\":true}");
-
-        Outcome late = cli.run("edit-config", "demo", "--force", "-q", "-s", "pause=null");
-
-        assertThat(late.code()).isEqualTo(1);
-        assertThat(late.output()).isEmpty();
-        assertThat(late.errors()).contains("The change is saved, but a has not applied the end of the pause");
-        assertThat(cli.get("config")).doesNotContain("pause");
-    }
-
-    @Test
     void the_first_virtual_ip_comes_with_the_command_that_grants_its_capability() {
         String vip = "regent.vip={address: 192.0.2.9/24, interface: eth0}";
 

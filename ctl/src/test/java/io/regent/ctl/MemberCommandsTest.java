@@ -281,21 +281,6 @@ class MemberCommandsTest {
     }
 
     @Test
-    void resume_asks_about_a_primary_without_its_agent_also_if_no_standby_streams_from_it() {
-        var cli = members.cluster();
-        cli.put("config", "{\"pause\":true,\"synchronous_mode\":true,\"regent\":{\"commit_wait_timeout\":20}}");
-        cli.delete("leader");
-        cli.delete("members/pg-1");
-        cli.put("sync", "{\"leader\":\"pg-1\",\"sync_standby\":\"pg-2\"}");
-        cli.put("members/pg-2", cli.get("members/pg-2").replace("streaming", "in archive recovery"));
-
-        Outcome declined = cli.onScreen(80).answering("n").run("resume", "demo");
-
-        assertThat(declined.errors()).contains("The agent of pg-1, the last leader,", "the cluster stays paused");
-        assertThat(members.requests().toString()).doesNotContain("PATCH");
-    }
-
-    @Test
     void on_a_terminal_resume_asks_before_it_has_that_primary_fenced() {
         var cli = members.answering("GET /patroni", 200, "{\"detached\":false}").cluster();
         cli.put("config", "{\"pause\":true,\"synchronous_mode\":true}");

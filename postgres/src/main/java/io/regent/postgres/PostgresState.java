@@ -30,8 +30,18 @@ public sealed interface PostgresState {
         }
     }
 
-    /** The data directory is there, and no postmaster runs on it. */
-    record Stopped(ControlData control) implements PostgresState {}
+    /**
+     * The data directory is there, and no postmaster runs on it.
+     *
+     * @param afterCrash whether the postmaster was seen to exit by itself after the crash of a server process, and nobody has started it since
+     */
+    record Stopped(ControlData control, boolean afterCrash) implements PostgresState {
+
+        /** A server that is not known to have exited by itself. */
+        public Stopped(ControlData control) {
+            this(control, false);
+        }
+    }
 
     /**
      * A postmaster runs on the data directory but does not accept connections yet.

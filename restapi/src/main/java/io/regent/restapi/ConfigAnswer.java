@@ -24,9 +24,6 @@ public sealed interface ConfigAnswer {
         }
     }
 
-    /** The change has ended a pause and is stored, but the primary has not applied it in time. */
-    record NotApplied(String reason) implements ConfigAnswer {}
-
     /** The DCS has no configuration to merge the patch into. */
     record Missing() implements ConfigAnswer {}
 

@@ -25,7 +25,6 @@ import io.regent.dcs.WriteAnswer;
 import io.regent.dcs.wire.ConfigText;
 import io.regent.dcs.wire.DcsValueFormat;
 import io.regent.operation.configuration.ChangeCheck;
-import io.regent.operation.configuration.ResumeWait;
 import io.regent.postgres.os.Privileges;
 import io.regent.settings.ClusterSettings;
 import io.regent.settings.HbaReview;
@@ -81,8 +80,7 @@ public final class EditConfigCommand implements Command {
     @Override
     public void run(ParsedArguments arguments, CommandContext commandContext) {
         try (var dcsCluster = ClusterOpener.openSingleGroup(arguments, commandContext)) {
-            Cluster cluster = dcsCluster.read();
-            Versioned<DynamicConfig> config = requireConfig(cluster, dcsCluster);
+            Versioned<DynamicConfig> config = requireConfig(dcsCluster.read(), dcsCluster);
             Map<String, Object> before =
                     arguments.has("--replace") ? config.value().document() : readableDocument(config.value());
             Consumer<Map<String, Object>> reviewAndWrite = after -> reviewAndWrite(
@@ -90,7 +88,7 @@ public final class EditConfigCommand implements Command {
                     new DynamicConfig(withStoredSecrets(after, before))
                             .replacing(config.value())
                             .document(),
-                    cluster,
+                    config.revision(),
                     arguments,
                     dcsCluster,
                     commandContext);
@@ -130,7 +128,7 @@ public final class EditConfigCommand implements Command {
     private static void reviewAndWrite(
             Map<String, Object> before,
             Map<String, Object> after,
-            Cluster cluster,
+            long revision,
             ParsedArguments arguments,
             DcsCluster dcsCluster,
             CommandContext commandContext) {
@@ -149,12 +147,7 @@ public final class EditConfigCommand implements Command {
         }
         review(new DynamicConfig(before), new DynamicConfig(after), dcsCluster, commandContext);
         if (confirmWrite(arguments, terminal)) {
-            write(new DynamicConfig(after), requireConfig(cluster, dcsCluster).revision(), dcsCluster);
-            new ResumeWait(() -> Optional.of(dcsCluster.read()), System::nanoTime, terminal::sleep)
-                    .await(cluster, new DynamicConfig(after))
-                    .ifPresent(reason -> {
-                        throw new Refusal(reason);
-                    });
+            write(new DynamicConfig(after), revision, dcsCluster);
             terminal.printLine("Configuration changed");
         }
     }

@@ -20,7 +20,6 @@ import io.regent.dcs.operation.RestoreRecord;
 import io.regent.restapi.client.MemberRequest.Method;
 import io.regent.restapi.client.MemberStatus;
 import io.regent.restapi.client.RestAnswer;
-import io.regent.settings.ClusterSettings;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
@@ -103,46 +102,23 @@ public final class PauseCommand implements Command {
 
     /** Refuses to resume while a primary runs without its agent, unless the standbys can fence it. No agent would demote that primary. */
     private static void refuseSecondPrimary(DcsCluster dcsCluster, Cluster cluster, CommandContext commandContext) {
-        if (cluster.leader().isPresent() || ClusterModes.of(cluster).standbyCluster()) {
+        if (cluster.leader().isPresent()
+                || !cluster.hasUpstreamWithoutMemberKey()
+                || ClusterModes.of(cluster).standbyCluster()) {
             return;
         }
         String former = lastLeader(cluster).map(MemberName::value).orElse("the former leader");
-        if (!cluster.hasUpstreamWithoutMemberKey()) {
-            if (promisesLockout(cluster)
-                    && lastLeader(cluster)
-                            .filter(name -> cluster.member(name).isEmpty())
-                            .isPresent()) {
-                confirm(
-                        ("The agent of %s, the last leader, is not running. If PostgreSQL still runs there, a crash can show clients commits that the failover loses:"
-                                        + " start its agent, or stop PostgreSQL there")
-                                .formatted(former),
-                        commandContext.terminal());
-            }
-            return;
-        }
         if (!standbysCanFence(cluster, commandContext.memberApis())) {
             throw new Refusal(
                     "The standbys stream from a primary whose agent is not running, so resuming could promote a second primary",
                     "Start the agent on %s, or stop PostgreSQL there. If the host is down, resume with: regentctl edit-config %s -s pause=null"
                             .formatted(former, dcsCluster.name()));
         }
-        confirm(
+        Terminal terminal = commandContext.terminal();
+        terminal.warn(
                 ("PostgreSQL on %s may run without its agent. The standbys will disconnect from it, and one that has all acknowledged commits will be promoted."
                                 + " Commits on %<s would then hang: start its agent, or stop PostgreSQL there")
-                        .formatted(former),
-                commandContext.terminal());
-    }
-
-    private static boolean promisesLockout(Cluster cluster) {
-        return cluster.config()
-                .flatMap(config -> ClusterSettings.lenient(config.value().document())
-                        .regent()
-                        .commitWaitTimeout())
-                .isPresent();
-    }
-
-    private static void confirm(String warning, Terminal terminal) {
-        terminal.warn(warning);
+                        .formatted(former));
         if (terminal.audience() == Audience.PERSON && !terminal.confirm("Resume anyway?")) {
             throw new Refusal("Aborted; the cluster stays paused");
         }

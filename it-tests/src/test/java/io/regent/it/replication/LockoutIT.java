@@ -5,16 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.regent.it.harness.Clusters;
 import io.regent.it.harness.Node;
-import io.regent.it.harness.PostgresBinaries;
 import io.regent.it.harness.ProcessCluster;
 import io.regent.it.harness.Rest;
-import io.regent.it.harness.SetupHost;
 import io.regent.it.harness.Sql;
 import io.regent.it.harness.TestClusterSettings;
 import io.regent.it.harness.WaitFor;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -77,23 +72,25 @@ class LockoutIT {
     /** The process that is killed as soon as the commit waits. */
     enum Victim {
         BACKEND,
+        BACKEND_IN_A_PAUSE,
         POSTMASTER
     }
 
     @ParameterizedTest
     @EnumSource
     void no_retry_succeeds_on_a_commit_whose_wait_a_crash_has_ended(Victim victim) throws Exception {
-        Path gate = clusters.workspace().path("reload-gate");
-        var cluster = clusters.of(2, binariesWhoseCheckWaits(gate));
+        var cluster = clusters.of(2);
         Node primary = cluster.awaitLeader();
         Node standby = cluster.replicas().getFirst();
         createApplication(primary);
-        var stranded = StrandedLeader.of(clusters.workspace(), cluster);
-        cluster.ctl("pause").orFail();
-        stranded.timeout(3_600);
-        Files.createFile(gate);
-        assertThat(cluster.ctl("resume").output()).startsWith("Success");
-        assertThat(Sql.query(primary, "SHOW restart_after_crash")).containsExactly("off");
+        StrandedLeader.of(clusters.workspace(), cluster).timeout(3_600);
+        WaitFor.until(
+                "the reload that the timeout causes",
+                WaitFor.WAIT_LIMIT,
+                () -> Sql.query(primary, "SHOW restart_after_crash").equals(List.of("off")));
+        if (victim == Victim.BACKEND_IN_A_PAUSE) {
+            cluster.ctl("pause", "--wait").orFail();
+        }
 
         try (var first = connect(primary, "app");
                 var superuser = Sql.connect(primary)) {
@@ -108,7 +105,7 @@ class LockoutIT {
             while (!commit.isDone() && Sql.query(superuser, waits).isEmpty()) {
                 Thread.onSpinWait();
             }
-            (victim == Victim.BACKEND ? backend : backend.parent().orElseThrow()).destroyForcibly();
+            (victim == Victim.POSTMASTER ? backend.parent().orElseThrow() : backend).destroyForcibly();
             assertThat(commit).failsWithin(WaitFor.WAIT_LIMIT);
         }
         var retry = new AtomicReference<String>();
@@ -119,16 +116,10 @@ class LockoutIT {
 
         assertThat(retry).as("the SQLSTATE of the retry").hasValue(REJECTED);
         assertLockedOut(primary);
+        if (victim == Victim.BACKEND_IN_A_PAUSE) {
+            cluster.ctl("resume", "--wait").orFail();
+        }
         assertRetryOutlastsFailover(cluster, primary, standby);
-    }
-
-    /** The agent checks the parameters with {@code postgres -C} before a reload. If the gate is there, one such check outlasts a status query. */
-    private Path binariesWhoseCheckWaits(Path gate) throws IOException {
-        return Path.of(SetupHost.binariesWith(
-                clusters.workspace(), "postgres", """
-                if [ "$1" = -C ] && rm '%s' 2>/dev/null; then sleep 7; fi
-                exec '%s/postgres' "$@"
-                """.formatted(gate, PostgresBinaries.folder())));
     }
 
     private static void createApplication(Node primary) throws SQLException {

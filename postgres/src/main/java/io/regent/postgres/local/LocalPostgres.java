@@ -168,6 +168,7 @@ public final class LocalPostgres implements Postgres {
 
     @Override
     public Outcome start(StartAs role, Supplier<Outcome> permit) {
+        status.onStart();
         return lifecycle.start(role, permit);
     }
 

@@ -41,6 +41,7 @@ final class LocalStatus {
     private final ExternalPromotionCheck externalPromotionCheck;
     private final InstalledRelease installedRelease =
             new InstalledRelease(Optional.ofNullable(System.getenv("PATH")).orElse(""));
+    private final CrashExit crashExit = new CrashExit();
     private final ServerObserver observation;
     private final ReceiverWatch receiverWatch;
     private volatile Optional<PostgresState.Running> lastRunning = Optional.empty();
@@ -67,6 +68,15 @@ final class LocalStatus {
     }
 
     PostgresState observe() {
+        return crashExit.addTo(
+                currentState(), process.postmaster(), settings.get().dataDir().resolve("postmaster.pid"));
+    }
+
+    void onStart() {
+        crashExit.onStart();
+    }
+
+    private PostgresState currentState() {
         try {
             PostgresSettings currentSettings = settings.get();
             PreparedSettings now = roleConfiguration.prepared(currentSettings);
@@ -166,5 +176,6 @@ final class LocalStatus {
 
     void close() {
         receiverWatch.close();
+        crashExit.close();
     }
 }

@@ -11,7 +11,6 @@ import io.regent.restapi.ConfigAnswer;
 import io.regent.restapi.ConfigAnswer.Conflict;
 import io.regent.restapi.ConfigAnswer.Current;
 import io.regent.restapi.ConfigAnswer.Missing;
-import io.regent.restapi.ConfigAnswer.NotApplied;
 import io.regent.restapi.ConfigAnswer.Refused;
 import io.regent.restapi.ConfigAnswer.Unreachable;
 import io.regent.restapi.Operations;
@@ -86,7 +85,6 @@ public final class ConfigOperation {
         return switch (answer) {
             case Current(DynamicConfig config, List<String> warnings) -> new Changed(config.document(), warnings);
             case Missing _, Unreachable _ -> new ErrorPage(503);
-            case NotApplied(String reason) -> new PlainText(503, reason);
             case Conflict() -> new ErrorPage(409);
             case Refused(String reason) -> new PlainText(UNPROCESSABLE_CONTENT, reason);
         };
@@ -97,7 +95,6 @@ public final class ConfigOperation {
         return switch (operations.replaceConfig(body)) {
             case Current(DynamicConfig _, List<String> warnings) -> new Changed(body, warnings);
             case Refused(String reason) -> new PlainText(UNPROCESSABLE_CONTENT, reason);
-            case NotApplied(String reason) -> new PlainText(503, reason);
             case Missing _, Conflict _, Unreachable _ -> new ErrorPage(502);
         };
     }

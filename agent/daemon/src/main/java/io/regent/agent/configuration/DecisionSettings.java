@@ -50,6 +50,7 @@ final class DecisionSettings {
                         cluster.regent().catchUpTimeout(),
                         cluster.regent().yieldWhenIsolatedAfter(),
                         commitsWait(cluster.server()),
+                        cluster.regent().commitWaitTimeout().isPresent(),
                         cluster.regent().crossSiteFailover()),
                 cluster.synchronous(),
                 cluster.failsafe(),

@@ -46,11 +46,6 @@ public final class ServerConfiguration {
         return live.file().citus().isPresent() ? forCitus(settings) : settings;
     }
 
-    /** Whether PostgreSQL restarts itself with these settings after a backend has crashed. No lockout precedes such a start. */
-    public static boolean restartsItself(PostgresSettings settings) {
-        return !"off".equals(settings.parameters().get("restart_after_crash"));
-    }
-
     /** The configuration of pgBackRest on this member. */
     public static ManagedPgBackRest pgBackRest(
             BackupToolSettings.Managed managed, AgentSettings file, PostgresSettings server) {
@@ -107,9 +102,8 @@ public final class ServerConfiguration {
         Map<String, Object> parameters = new LinkedHashMap<>(local.defaultParameters());
         parameters.putAll(server.parameters());
         parameters.putAll(server.recoveryConf());
-        if (cluster.regent().commitWaitTimeout().isPresent() && !cluster.paused()) {
+        if (cluster.regent().commitWaitTimeout().isPresent()) {
             // PostgreSQL's own restart would show the commits that were waiting, before the agent can lock clients out.
-            // In a pause nobody else would restart it.
             parameters.putIfAbsent("restart_after_crash", "off");
         }
         cluster.standbyCluster().ifPresent(remote -> {

@@ -100,7 +100,6 @@ public final class ActionExecutor implements Performer {
         this.memberKey = new MemberKey(
                 agentComponents,
                 checkpoint::isPending,
-                reload::stillRestartsItself,
                 background,
                 endOfCycleWrites.slotAlarm(),
                 replacement::discardedCommits,

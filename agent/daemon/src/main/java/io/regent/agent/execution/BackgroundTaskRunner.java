@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -61,9 +61,6 @@ public final class BackgroundTaskRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(BackgroundTaskRunner.class);
     private static final Duration CANCEL_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Most maintenance jobs end within this time. A checkpoint or the deletion of old data can take minutes. */
-    private static final Duration URGENT_WAIT = Duration.ofSeconds(1);
-
     /** The reason for skipping a task after a restore or upgrade. This is no failure: the next HA cycle decides again, on the new data. */
     private static final String DATA_REPLACED = "a restore or an upgrade has replaced the data directory";
 
@@ -71,12 +68,11 @@ public final class BackgroundTaskRunner implements AutoCloseable {
     private final Runnable wakeLoop;
     private final Runnable onTaskEnd;
     private final Duration cancelTimeout;
-    private final SequencedMap<String, Runnable> maintenanceJobs = new LinkedHashMap<>();
+    private final Map<String, Runnable> maintenanceJobs = new LinkedHashMap<>();
     private final Set<Worker> interrupted = new HashSet<>();
     private @Nullable Job job;
     private BackgroundWork unreportedOutcome = new BackgroundWork.Idle();
     private @Nullable Worker maintenanceWorker;
-    private String runningMaintenance = "";
     private String lastPostponeReason = "";
 
     /** The latest reservation of the data directory. The first HA cycle that begins after its release clears it. */
@@ -179,22 +175,6 @@ public final class BackgroundTaskRunner implements AutoCloseable {
         }
     }
 
-    /** Queues a maintenance job ahead of the others. If another one still keeps it waiting after {@link #URGENT_WAIT}, that one is interrupted. */
-    public synchronized void queueUrgentMaintenance(String name, Runnable maintenanceJob) {
-        queueMaintenance(name, maintenanceJob);
-        if (maintenanceJobs.containsKey(name)) {
-            maintenanceJobs.putFirst(name, maintenanceJob);
-            var _ = clock.withTimeout(new CompletableFuture<>(), URGENT_WAIT, name)
-                    .thenAccept(this::makeWayFor);
-        }
-    }
-
-    private synchronized void makeWayFor(String name) {
-        if (maintenanceWorker != null && maintenanceJobs.containsKey(name) && !name.equals(runningMaintenance)) {
-            maintenanceWorker.thread.interrupt();
-        }
-    }
-
     /** Interrupts the running task and maintenance job. */
     @Override
     public synchronized void close() {
@@ -234,10 +214,8 @@ public final class BackgroundTaskRunner implements AutoCloseable {
             maintenanceWorker = null;
             return Optional.empty();
         }
-        // An interrupt in favour of an urgent job was meant for the previous job.
-        var _ = Thread.interrupted();
-        runningMaintenance = maintenanceJobs.sequencedKeySet().getFirst();
-        return Optional.ofNullable(maintenanceJobs.remove(runningMaintenance));
+        String name = maintenanceJobs.keySet().iterator().next();
+        return Optional.ofNullable(maintenanceJobs.remove(name));
     }
 
     private synchronized void end(Job finished, Outcome outcome) {

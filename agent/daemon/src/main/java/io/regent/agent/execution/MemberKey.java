@@ -22,7 +22,6 @@ import io.regent.dcs.Damage;
 import io.regent.dcs.DivergedCommits;
 import io.regent.dcs.Fitness;
 import io.regent.dcs.HostPort;
-import io.regent.dcs.Member;
 import io.regent.dcs.MemberData;
 import io.regent.dcs.MemberName;
 import io.regent.dcs.PrimaryService;
@@ -90,20 +89,15 @@ public final class MemberKey {
 
     private final AgentComponents agentComponents;
     private final BooleanSupplier needsCheckpoint;
-    private final BooleanSupplier stillRestartsItself;
     private final Supplier<Background> background;
     private final SlotAlarm slotAlarm;
     private final PublishedConditions conditions;
     private final Supplier<Optional<DivergedCommits>> discardedCommits;
     private final Function<View, Optional<Long>> syncGeneration;
 
-    /** What the last value said. */
-    private volatile boolean paused;
-
     MemberKey(
             AgentComponents agentComponents,
             BooleanSupplier needsCheckpoint,
-            BooleanSupplier stillRestartsItself,
             Supplier<Background> background,
             SlotAlarm slotAlarm,
             Supplier<Optional<DivergedCommits>> discardedCommits,
@@ -112,7 +106,6 @@ public final class MemberKey {
         this.discardedCommits = discardedCommits;
         this.agentComponents = agentComponents;
         this.needsCheckpoint = needsCheckpoint;
-        this.stillRestartsItself = stillRestartsItself;
         this.background = background;
         this.slotAlarm = slotAlarm;
         this.conditions = new PublishedConditions(agentComponents);
@@ -142,10 +135,6 @@ public final class MemberKey {
         List<PendingRestart> pending = server.map(ServerFacts::pendingRestart).orElse(List.of());
         Background work = background.get();
         List<Condition> found = conditions.update(view, work);
-        // A resume must not succeed while a crash could still show commits that no standby has.
-        boolean wasPaused =
-                paused || view.cluster().member(view.me()).filter(Member::pause).isPresent();
-        paused = view.paused() || (wasPaused && hasPostmaster(view) && stillRestartsItself.getAsBoolean());
         return new MemberData(
                 /* connUrl= */ Optional.of(connUrl),
                 /* proxyUrl= */ local.proxyAddress().map(proxy -> "postgres://" + proxy + "/" + local.database()),
@@ -196,7 +185,7 @@ public final class MemberKey {
                         .scheduled()
                         .map(plan -> PublishedValues.schedule(plan.restart(), plan.postmasterStart())),
                 /* tags= */ tags.values(),
-                /* pause= */ paused,
+                /* pause= */ view.paused(),
                 /* vipProblem= */ Condition.detailOf(ConditionType.VIP_PROBLEM, found),
                 /* cannotHoldVip= */ Condition.detailOf(ConditionType.CANNOT_HOLD_VIP, found)
                         .isPresent(),
@@ -277,9 +266,5 @@ public final class MemberKey {
                 || running.task() == Task.PROMOTE
                 || running.task() == Task.COPY_SLOTS
                 || running.task() == Task.FETCH_WAL;
-    }
-
-    private static boolean hasPostmaster(View view) {
-        return view.postgres().isUp() || view.postgres() instanceof PostgresState.Starting;
     }
 }

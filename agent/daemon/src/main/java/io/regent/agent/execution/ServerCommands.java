@@ -328,9 +328,6 @@ final class ServerCommands {
             if (!(allowed instanceof Outcome.Done)) {
                 return allowed;
             }
-            if (reload.stillRestartsItself() && reload.run() instanceof Outcome.Cancelled cancelled) {
-                return cancelled;
-            }
             lockout.beforePromotion(view);
             if (!isLeaseLongEnough()) {
                 return leaseTooShort();

@@ -22,7 +22,6 @@ public final class ServerReload {
     private volatile PostgresSettings appliedSettings;
     private volatile boolean operatorRequested;
     private volatile boolean adoptionRequested;
-    private volatile boolean mayRestartItself;
     private final AtomicLong requestCounter = new AtomicLong();
     private volatile long lastCompletedRequest;
 
@@ -36,7 +35,6 @@ public final class ServerReload {
         this.whenReloaded = whenReloaded;
         this.postgres = postgres;
         this.appliedSettings = ServerConfiguration.of(settings);
-        this.mayRestartItself = ServerConfiguration.restartsItself(appliedSettings);
     }
 
     /** Requests a reload for an operator, even if nothing has changed. Thread-safe. */
@@ -46,7 +44,6 @@ public final class ServerReload {
 
     /** Requests a reload of a server that this agent has not started, which may have other settings. Thread-safe. */
     public void requestForAdoption() {
-        mayRestartItself = true;
         adoptionRequested = true;
     }
 
@@ -64,11 +61,6 @@ public final class ServerReload {
                 || !ServerConfiguration.of(settings).equals(appliedSettings);
     }
 
-    /** Whether PostgreSQL may restart itself after a crash only because a reload is still due, as just after a pause. */
-    public boolean stillRestartsItself() {
-        return mayRestartItself && !ServerConfiguration.restartsItself(ServerConfiguration.of(settings));
-    }
-
     /** Reloads PostgreSQL if that is due. Call it only from a task or maintenance job of the {@link BackgroundTaskRunner}. */
     public Outcome run() {
         if (!isDue()) {
@@ -84,7 +76,6 @@ public final class ServerReload {
         Outcome outcome = postgres.reload(wanted);
         if (outcome instanceof Outcome.Done) {
             appliedSettings = wanted;
-            mayRestartItself = ServerConfiguration.restartsItself(wanted);
             lastCompletedRequest = requested;
             checkConfigFiles();
             if (changed) {

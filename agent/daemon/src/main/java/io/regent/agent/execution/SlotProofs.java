@@ -39,7 +39,8 @@ final class SlotProofs {
             postgres.slots().hold(UnprovenSlots.held(view));
         }
         if (view.isPrimary()
-                || (view.postgres() instanceof PostgresState.Stopped(ControlData control) && control.isFromPrimary())) {
+                || (view.postgres() instanceof PostgresState.Stopped(ControlData control, boolean _)
+                        && control.isFromPrimary())) {
             ownTimeline = view.timeline();
         }
         switchAnnounced =

@@ -6,7 +6,6 @@ import io.regent.agent.execution.ServerReload;
 import io.regent.agent.hook.Citus;
 import io.regent.agent.logging.Logging;
 import io.regent.dcs.InvalidDcsSettings;
-import io.regent.postgres.Outcome;
 import io.regent.restapi.server.ListenFailed;
 import io.regent.restapi.server.RestApiServer;
 import io.regent.transport.tls.InvalidTls;
@@ -118,18 +117,8 @@ public final class Reloader {
      */
     public void apply() {
         agentComponents.dcs().setTimeout(settings.lease().retryTimeout());
-        if (server.stillRestartsItself()) {
-            agentComponents.taskRunner().queueUrgentMaintenance("reload", this::applyToServer);
-        } else if (server.isDue()) {
-            agentComponents.taskRunner().queueMaintenance("reload", this::applyToServer);
-        }
-    }
-
-    private void applyToServer() {
-        boolean restartedItself = server.stillRestartsItself();
-        if (server.run() instanceof Outcome.Done && restartedItself) {
-            // The member key reports the end of a pause only now.
-            agentComponents.cycleTimer().wake();
+        if (server.isDue()) {
+            agentComponents.taskRunner().queueMaintenance("reload", server::run);
         }
     }
 }

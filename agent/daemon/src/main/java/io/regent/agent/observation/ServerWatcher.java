@@ -87,7 +87,7 @@ final class ServerWatcher {
 
     private Optional<ControlData> control(PostgresState state, Optional<ControlData> lastControlData) {
         return switch (state) {
-            case Stopped(ControlData control) -> Optional.of(control);
+            case Stopped(ControlData control, boolean _) -> Optional.of(control);
             case Starting(ControlData control, var _) -> Optional.of(control);
             case Unresponsive unresponsive -> Optional.of(unresponsive.control());
             // pg_control is read only once, so a primary's timeline is taken from the query: a promotion changes it.
@@ -130,7 +130,7 @@ final class ServerWatcher {
             case NoData _, Unfinished _ ->
                 new CheckResult(new UnreadableData("reading the data directory timed out"), Optional.empty());
             // The server was started since. If its data is from a primary, it may come up as a primary.
-            case Stopped(ControlData control)
+            case Stopped(ControlData control, boolean _)
             when processesLive() ->
                 new CheckResult(
                         new Starting(control, control.isFromPrimary() ? Role.PRIMARY : Role.STANDBY), last.control());

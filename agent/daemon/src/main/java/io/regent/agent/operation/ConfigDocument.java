@@ -1,6 +1,5 @@
 package io.regent.agent.operation;
 
-import io.regent.agent.clock.MachineClock;
 import io.regent.dcs.Cluster;
 import io.regent.dcs.ClusterKey;
 import io.regent.dcs.DcsKeys;
@@ -15,7 +14,6 @@ import io.regent.dcs.wire.ConfigText;
 import io.regent.dcs.wire.DcsValueFormat;
 import io.regent.operation.configuration.ChangeCheck;
 import io.regent.operation.configuration.ChangeCheck.Verdict;
-import io.regent.operation.configuration.ResumeWait;
 import io.regent.postgres.control.DataDirectory;
 import io.regent.restapi.ConfigAnswer;
 import io.regent.restapi.client.MemberRequest;
@@ -36,17 +34,12 @@ final class ConfigDocument {
 
     private final DcsKeys dcs;
     private final Runnable wakeLoop;
-    private final ResumeWait resumeWait;
     private final Supplier<PostgresqlSettings> localSettings;
 
     /** @param localSettings the settings of this member's file */
-    ConfigDocument(DcsKeys dcs, MachineClock clock, Runnable wakeLoop, Supplier<PostgresqlSettings> localSettings) {
+    ConfigDocument(DcsKeys dcs, Runnable wakeLoop, Supplier<PostgresqlSettings> localSettings) {
         this.dcs = dcs;
         this.wakeLoop = wakeLoop;
-        this.resumeWait = new ResumeWait(
-                () -> dcs.read() instanceof ReadAnswer.Seen(Cluster cluster) ? Optional.of(cluster) : Optional.empty(),
-                clock,
-                clock::park);
         this.localSettings = localSettings;
     }
 
@@ -78,7 +71,7 @@ final class ConfigDocument {
                     var wanted = new DynamicConfig(unmasked).replacing(before);
                     return cluster.config().isPresent()
                                     && DocumentPatch.isEquivalent(before.document(), wanted.document())
-                            ? onceApplied(cluster, new ConfigAnswer.Current(wanted))
+                            ? new ConfigAnswer.Current(wanted)
                             : write(cluster, before, wanted, new Precondition.Anything(), ChangeCheck::lenient);
                 });
             }
@@ -109,7 +102,7 @@ final class ConfigDocument {
             var wanted = new DynamicConfig(DocumentPatch.apply(current.value().document(), unmasked))
                     .replacing(current.value());
             return wanted.equals(current.value())
-                    ? onceApplied(cluster, new ConfigAnswer.Current(wanted))
+                    ? new ConfigAnswer.Current(wanted)
                     : write(cluster, current.value(), wanted, new Precondition.Unchanged(current.revision()), judge);
         });
     }
@@ -136,18 +129,11 @@ final class ConfigDocument {
         WriteAnswer answer = dcs.write(ClusterKey.CONFIG, text, precondition);
         wakeLoop.run();
         return switch (answer) {
-            case WriteAnswer.Done _ -> onceApplied(cluster, new ConfigAnswer.Current(config, verdict.warnings()));
+            case WriteAnswer.Done _ -> new ConfigAnswer.Current(config, verdict.warnings());
             case WriteAnswer.Conflict _ -> new ConfigAnswer.Conflict();
             case WriteAnswer.Rejected(String cause) -> new ConfigAnswer.Unreachable(cause);
             case WriteAnswer.Unreachable(String cause) -> new ConfigAnswer.Unreachable(cause);
         };
-    }
-
-    private ConfigAnswer onceApplied(Cluster before, ConfigAnswer.Current stored) {
-        return resumeWait
-                .await(before, stored.config())
-                .<ConfigAnswer>map(ConfigAnswer.NotApplied::new)
-                .orElse(stored);
     }
 
     private OptionalInt majorVersion() {

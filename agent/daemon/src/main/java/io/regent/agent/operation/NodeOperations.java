@@ -111,10 +111,7 @@ public final class NodeOperations implements Operations {
         this.wakeLoop = agentComponents.cycleTimer()::observeNow;
         this.changes = changes;
         this.config = new ConfigDocument(
-                dcs,
-                agentComponents.clocks().monotonic(),
-                wakeLoop,
-                () -> agentComponents.settings().file().postgresql());
+                dcs, wakeLoop, () -> agentComponents.settings().file().postgresql());
         this.server = new ServerRequests(agentComponents, leadership, status);
         this.postgres = agentComponents.postgres();
         this.peers = peers;

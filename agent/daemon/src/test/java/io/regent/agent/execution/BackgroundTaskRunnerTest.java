@@ -288,24 +288,6 @@ class BackgroundTaskRunnerTest {
     }
 
     @Test
-    void an_urgent_job_interrupts_a_long_one_and_runs_before_the_queued_ones() {
-        List<String> done = new CopyOnWriteArrayList<>();
-        var running = new CountDownLatch(1);
-        slot.queueMaintenance("checkpoint", () -> {
-            running.countDown();
-            untilInterrupted();
-            Thread.currentThread().interrupt();
-        });
-        awaitDeafly(running);
-        slot.queueMaintenance("slots", () -> done.add("slots"));
-
-        slot.queueUrgentMaintenance("reload", () -> done.add(Thread.interrupted() ? "interrupted reload" : "reload"));
-        Await.until(() -> done.size() == 2);
-
-        assertThat(done).containsExactly("reload", "slots");
-    }
-
-    @Test
     void a_side_task_that_fails_does_not_keep_the_others_from_their_turn() {
         var done = new AtomicBoolean();
         slot.queueMaintenance("slots", () -> {

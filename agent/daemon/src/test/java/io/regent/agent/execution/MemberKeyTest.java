@@ -13,12 +13,10 @@ import io.regent.dcs.MemberData;
 import io.regent.dcs.RegentVersion;
 import io.regent.dcs.Versioned;
 import io.regent.dcs.wire.DcsValueFormat;
-import io.regent.postgres.ControlData;
 import io.regent.postgres.ListenAddresses;
 import io.regent.postgres.Outcome;
 import io.regent.postgres.PostgresState;
 import io.regent.postgres.ReplicationSlot;
-import io.regent.postgres.Role;
 import io.regent.postgres.ServerFacts;
 import io.regent.postgres.WorkProgress;
 import io.regent.transport.json.Json;
@@ -136,36 +134,6 @@ class MemberKeyTest {
                 .doesNotContain("xlog");
     }
 
-    @Test
-    void a_restarted_agent_reports_the_end_of_a_pause_only_after_it_has_reloaded_the_server() {
-        node.postgres.is(Samples.primary(1));
-        node.dcs.put(FakeNode.PREFIX + "config", "{\"regent\":{\"commit_wait_timeout\":20}}");
-        node.dcs.put(FakeNode.PREFIX + "members/node-1", "{\"pause\":true}");
-        var view = node.view();
-        var reload = new ServerReload(node.settings, node.postgres, () -> {});
-        var key = new MemberKey(
-                node.agentComponents,
-                () -> false,
-                reload::stillRestartsItself,
-                () -> IDLE,
-                new SlotAlarm(),
-                Optional::empty,
-                _ -> Optional.empty());
-        new ServerAdoption(reload).onCycleEnd(view);
-
-        assertThat(key.beforeEndOfCycle(view, MemberKey.Announcement.NONE).pause())
-                .isTrue();
-        node.postgres.is(new PostgresState.Unresponsive(
-                Role.PRIMARY, Samples.STARTED, Samples.control(ControlData.State.IN_PRODUCTION, 1), "it hangs", false));
-        assertThat(key.beforeEndOfCycle(node.view(), MemberKey.Announcement.NONE)
-                        .pause())
-                .as("while the server does not answer")
-                .isTrue();
-        reload.run();
-        assertThat(key.beforeEndOfCycle(view, MemberKey.Announcement.NONE).pause())
-                .isFalse();
-    }
-
     @Spec("HA-160")
     @Test
     void an_owed_checkpoint_pause_and_tags_are_reported() {
@@ -177,7 +145,6 @@ class MemberKeyTest {
             String record = DcsValueFormat.member(new MemberKey(
                             tagged.agentComponents,
                             () -> true,
-                            () -> false,
                             () -> IDLE,
                             new SlotAlarm(),
                             Optional::empty,
@@ -234,7 +201,6 @@ class MemberKeyTest {
         assertThat(DcsValueFormat.member(new MemberKey(
                                 node.agentComponents,
                                 () -> false,
-                                () -> false,
                                 () -> background,
                                 new SlotAlarm(),
                                 Optional::empty,
@@ -256,13 +222,7 @@ class MemberKeyTest {
     @Test
     void a_condition_keeps_its_time_and_changes_the_key_only_when_it_changes() {
         var key = new MemberKey(
-                node.agentComponents,
-                () -> false,
-                () -> false,
-                () -> IDLE,
-                new SlotAlarm(),
-                Optional::empty,
-                _ -> Optional.empty());
+                node.agentComponents, () -> false, () -> IDLE, new SlotAlarm(), Optional::empty, _ -> Optional.empty());
         Function<PostgresState, MemberData> minuteLater = server -> {
             node.postgres.is(server);
             node.clock.advance(Duration.ofMinutes(1));
@@ -343,7 +303,6 @@ class MemberKeyTest {
     private static Map<String, Object> record(FakeNode of) {
         return JsonBinding.toMap(new MemberKey(
                         of.agentComponents,
-                        () -> false,
                         () -> false,
                         () -> IDLE,
                         new SlotAlarm(),

@@ -44,24 +44,4 @@ class ReloaderTest {
             Await.until(() -> node.postgres.calls().contains("reload"));
         }
     }
-
-    @Test
-    void the_end_of_a_pause_is_applied_during_a_long_checkpoint() {
-        try (var node = new FakeNode(data)) {
-            String config = "{\"pause\":%s,\"regent\":{\"commit_wait_timeout\":20}}";
-            node.dcs.put(FakeNode.PREFIX + "config", config.formatted(true));
-            node.settings.applyDynamicConfig(node.view().cluster().config());
-            var server = new ServerReload(node.settings, node.postgres, () -> {});
-            node.postgres.hangs("checkpoint");
-            node.slot.queueMaintenance("checkpoint", node.postgres::checkpoint);
-            Await.until(() -> node.postgres.calls().contains("checkpoint"));
-            node.dcs.put(FakeNode.PREFIX + "config", config.formatted(false));
-            node.settings.applyDynamicConfig(node.view().cluster().config());
-
-            new Reloader(node.agentComponents, server, Citus.NONE).apply();
-
-            Await.until(() -> !server.stillRestartsItself());
-            assertThat(node.postgres.settings().orElseThrow().parameters()).containsEntry("restart_after_crash", "off");
-        }
-    }
 }

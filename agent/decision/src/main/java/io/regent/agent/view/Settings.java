@@ -66,6 +66,7 @@ public record Settings(
      * @param yieldWhenIsolatedAfter how long a leader keeps the lease while it is isolated from all other members; empty for no limit
      * @param commitsWait whether the user's own {@code synchronous_standby_names} makes commits wait for standbys, regardless of
      *     {@code synchronous_mode}
+     * @param restartsAfterCrash whether the agent, and not PostgreSQL, restarts the server after a backend has crashed
      */
     public record Failover(
             long maximumLag,
@@ -77,6 +78,7 @@ public record Settings(
             Duration catchUp,
             Optional<Duration> yieldWhenIsolatedAfter,
             boolean commitsWait,
+            boolean restartsAfterCrash,
             CrossSiteFailover crossSite) {}
 
     /**

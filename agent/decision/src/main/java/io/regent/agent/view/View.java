@@ -232,7 +232,7 @@ public record View(
     public Optional<ControlData> control() {
         return switch (postgres) {
             case PostgresState.Unresponsive unresponsive -> Optional.of(unresponsive.control());
-            case PostgresState.Stopped(ControlData control) -> Optional.of(control);
+            case PostgresState.Stopped(ControlData control, boolean _) -> Optional.of(control);
             case PostgresState.Starting(ControlData control, var _) -> Optional.of(control);
             case PostgresState.Running _,
                     PostgresState.NoData _,
@@ -294,7 +294,7 @@ public record View(
 
     /** The start LSN of the shutdown checkpoint, if the server is stopped and was shut down cleanly as a primary. */
     public Optional<Lsn> shutdownCheckpointLsn() {
-        return postgres instanceof PostgresState.Stopped(ControlData control)
+        return postgres instanceof PostgresState.Stopped(ControlData control, boolean _)
                         && control.state() == ControlData.State.SHUT_DOWN
                 ? Optional.of(control.checkpoint())
                 : Optional.empty();

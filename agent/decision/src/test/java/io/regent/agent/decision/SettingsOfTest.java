@@ -57,6 +57,7 @@ public final class SettingsOfTest {
     public Duration catchUp = Duration.ofSeconds(30);
     public Optional<Duration> yieldWhenIsolatedAfter = Optional.empty();
     public boolean commitsWait;
+    public boolean restartsAfterCrash;
     public CrossSiteFailover crossSite = new CrossSiteFailover.Automatic();
     public SynchronousSettings sync = SynchronousSettings.NONE;
     public boolean failsafe;
@@ -81,6 +82,7 @@ public final class SettingsOfTest {
                         catchUp,
                         yieldWhenIsolatedAfter,
                         commitsWait,
+                        restartsAfterCrash,
                         crossSite),
                 sync,
                 failsafe,

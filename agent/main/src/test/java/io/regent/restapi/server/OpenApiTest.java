@@ -232,7 +232,6 @@ class OpenApiTest {
 
     private static List<Consumer<FakeOperations>> agents() {
         return List.of(
-                agent -> agent.config = new ConfigAnswer.NotApplied("pg-1 is late"),
                 agent -> {
                     agent.others = _ -> new RestAnswer.Replied(200, "restarted successfully");
                     agent.plan = new OperationAnswer.Plan(List.of("settings"), "a new one");

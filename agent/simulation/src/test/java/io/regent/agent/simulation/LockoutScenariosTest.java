@@ -16,12 +16,11 @@ import io.regent.postgres.Role;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Goal: no client gets into a primary that shows a commit whose wait was ended, until a standby has that commit. */
 class LockoutScenariosTest {
@@ -140,64 +139,37 @@ class LockoutScenariosTest {
         });
     }
 
-    @FullRun.Only
-    @Test
-    void in_a_pause_postgresql_restarts_itself_after_a_backend_has_crashed() {
-        Play.play(timeout(20, true), stage -> {
-            stage.runFor(MINUTE);
-            SimulatedNode primary = leader(stage);
-            stage.happen(Kind.PAUSE, primary.name(), Duration.ofHours(1));
-            stage.runFor(MINUTE);
-
-            stage.happen(Kind.KILL_BACKEND, primary.name(), Duration.ofSeconds(2));
-            long before = stage.world().ledger().commits();
-
-            assertThat(stage.runUntil(() -> stage.world().ledger().commits() > before, MINUTE))
-                    .as(stage::story)
-                    .isTrue();
-        });
-    }
-
-    @Test
-    void a_crash_begins_the_lockout_as_soon_as_the_primary_has_reported_the_end_of_a_pause() {
+    /** The second crash finds the agent frozen for longer than its lease. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 30})
+    void a_crash_in_a_pause_begins_the_lockout_too(int frozenSeconds) {
         Play.play(timeout(3_600, true), stage -> {
-            stage.runFor(MINUTE);
-            SimulatedNode primary = leader(stage);
-            BooleanSupplier reportsPause = () ->
-                    stage.world().cluster().member(primary.name()).orElseThrow().pause();
-            stage.happen(Kind.PAUSE, primary.name(), MINUTE);
-            assertThat(stage.runUntil(reportsPause, MINUTE)).isTrue();
-            standbys(stage, primary).forEach(node -> stage.happen(Kind.POWER_CUT, node.name(), Duration.ofMinutes(5)));
-            stage.runUntil(() -> !stage.world().settings().orElseThrow().paused(), MINUTES);
-            primary.disk().stall(Duration.ofSeconds(1));
-            assertThat(stage.runUntil(() -> !reportsPause.getAsBoolean(), MINUTES))
-                    .as(stage::story)
-                    .isTrue();
+            SimulatedNode primary = pause(stage);
+            standbys(stage, primary).forEach(node -> stage.happen(Kind.ISOLATE, node.name(), MINUTES.plus(MINUTE)));
             BooleanSupplier shown = showsUnreplicatedCommit(stage, primary);
 
+            primary.stopAgentProcess(Duration.ofSeconds(frozenSeconds));
             primary.server().loseBackend();
 
             assertThat(stage.runUntil(shown, MINUTES)).as(stage::story).isFalse();
             assertWritesResume(stage, shown);
+            assertThat(leader(stage)).isEqualTo(primary);
         });
     }
 
     @Test
-    void a_standby_that_is_promoted_at_the_end_of_a_pause_has_applied_that_end() {
-        Play.play(timeout(3_600, true), stage -> {
+    void in_a_pause_a_standby_is_restarted_after_a_backend_has_crashed_but_not_after_it_was_killed() {
+        Play.play(timeout(20, true), stage -> {
+            List<SimulatedNode> standbys = standbys(stage, pause(stage));
+
+            standbys.getFirst().server().loseBackend();
+            standbys.getLast().server().die();
             stage.runFor(MINUTE);
-            SimulatedNode former = leader(stage);
-            stage.happen(Kind.PAUSE, former.name(), MINUTES);
-            stage.runFor(Duration.ofSeconds(20));
-            stage.happen(Kind.POWER_CUT, former.name(), Duration.ofMinutes(5));
-            Supplier<Optional<SimulatedNode>> promoted = () -> standbys(stage, former).stream()
-                    .filter(node -> node.server().runsAs(Role.PRIMARY))
-                    .findFirst();
-            assertThat(stage.runUntil(() -> promoted.get().isPresent(), Duration.ofMinutes(4)))
+
+            assertThat(standbys.getFirst().server().isStreaming())
                     .as(stage::story)
                     .isTrue();
-
-            assertThat(promoted.get().orElseThrow().server().parameters().restartsAfterCrash())
+            assertThat(standbys.getLast().server().runsAs(Role.STANDBY))
                     .as(stage::story)
                     .isFalse();
         });
@@ -237,6 +209,14 @@ class LockoutScenariosTest {
         assertThat(stage.runUntil(shown, MINUTES)).as(stage::story).isFalse();
         assertThat(stage.world().ledger().commits()).as(stage::story).isGreaterThan(before);
         assertThat(leader(stage).saysPrimary()).as(stage::story).isTrue();
+    }
+
+    private static SimulatedNode pause(Stage stage) {
+        stage.runFor(MINUTE);
+        SimulatedNode primary = leader(stage);
+        stage.happen(Kind.PAUSE, primary.name(), MINUTES.multipliedBy(2));
+        stage.runFor(MINUTE);
+        return primary;
     }
 
     private static SimulatedNode loseStandbys(Stage stage, Duration lasting) {

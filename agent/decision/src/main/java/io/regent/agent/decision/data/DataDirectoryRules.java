@@ -273,7 +273,8 @@ public final class DataDirectoryRules {
             case Lease.Held _ -> writeSystemIdentifier(view, Rule.RESTORE_SYSTEM_ID);
             case Lease.Vacant _ -> {
                 boolean fromPrimary = view.isPrimary()
-                        || (view.postgres() instanceof Stopped(ControlData control) && control.isFromPrimary());
+                        || (view.postgres() instanceof Stopped(ControlData control, boolean _)
+                                && control.isFromPrimary());
                 if (fromPrimary && !view.paused() && !MemberSelection.isAnotherBootstrapping(view)) {
                     yield writeSystemIdentifier(view, Rule.ADOPT_SYSTEM_ID);
                 }

@@ -125,7 +125,7 @@ final class RuleDetails {
 
     private static String successor(View view) {
         Optional<ShutdownCheckpoint> end = shutdownCheckpoint(view)
-                .or(() -> view.postgres() instanceof PostgresState.Stopped(var control)
+                .or(() -> view.postgres() instanceof PostgresState.Stopped(var control, var _)
                         ? Optional.of(EarlyLeaseRelease.shutdownCheckpoint(control))
                         : Optional.empty());
         return queriedPeers(view)

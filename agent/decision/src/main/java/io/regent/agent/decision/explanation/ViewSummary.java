@@ -120,7 +120,7 @@ final class ViewSummary {
             case PostgresState.NoData _ -> "no data directory";
             case PostgresState.UnreadableData(String reason) -> "data directory not readable: " + reason;
             case PostgresState.Unfinished(var unfinishedWork) -> "unfinished " + lower(unfinishedWork);
-            case PostgresState.Stopped(ControlData control) -> stopped("stopped", control);
+            case PostgresState.Stopped(ControlData control, boolean _) -> stopped("stopped", control);
             case PostgresState.Starting(ControlData control, Role role) ->
                 stopped("starting as a " + lower(role), control);
             case PostgresState.Unresponsive server ->

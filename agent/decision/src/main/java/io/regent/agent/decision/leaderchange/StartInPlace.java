@@ -21,7 +21,8 @@ public final class StartInPlace {
      * timeline, so it starts as a standby and is promoted.
      */
     public static Optional<Decision> decide(View view, Rule rule) {
-        if (view.postgres() instanceof PostgresState.Stopped(ControlData control) && control.lastSegmentClosed()) {
+        if (view.postgres() instanceof PostgresState.Stopped(ControlData control, boolean _)
+                && control.lastSegmentClosed()) {
             return Decisions.of(new Action.StartStandby(Optional.empty()), Rule.START_FOR_NEW_TIMELINE);
         }
         var withoutWatchdog = new Decision(new Action.ReleaseLease(finalLsn(view)), Rule.RELEASE_WITHOUT_WATCHDOG);

@@ -35,7 +35,7 @@ public final class CrashRestarts {
 
     /** Whether the primary is down, and may be restarted in place. One whose WAL was in doubt needs a promotion, with all the checks of one. */
     public static boolean hasCrashed(View view) {
-        return view.postgres() instanceof PostgresState.Stopped(ControlData control)
+        return view.postgres() instanceof PostgresState.Stopped(ControlData control, boolean _)
                 && control.isFromPrimary()
                 && view.wasPrimary()
                 && !view.memory().server().walInDoubt()

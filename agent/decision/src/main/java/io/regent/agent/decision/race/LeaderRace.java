@@ -49,7 +49,7 @@ public final class LeaderRace {
                 isCurrentPrimary(view, server) || stayedLeaderByFailsafe(view)
                         ? asPrimary(view, false)
                         : whileUnresponsive(view);
-            case Stopped(ControlData control) -> StoppedCandidate.decide(view, control);
+            case Stopped(ControlData control, boolean _) -> StoppedCandidate.decide(view, control);
             case NoData _, UnreadableData _, Unfinished _, Starting _ -> Decisions.none();
         };
     }

@@ -33,7 +33,7 @@ public final class NotRunning {
     private NotRunning() {}
 
     public static Optional<Decision> decide(View view) {
-        if (!(view.postgres() instanceof Stopped(ControlData control))) {
+        if (!(view.postgres() instanceof Stopped(ControlData control, boolean _))) {
             return Decisions.none();
         }
         return Abandonment.ofFormerPrimary(view, control).or(() -> whileStopped(view, control));
@@ -42,9 +42,28 @@ public final class NotRunning {
     private static Optional<Decision> whileStopped(View view, ControlData control) {
         boolean holdsLease = view.lease() instanceof Lease.Held;
         if (view.paused()) {
-            return holdsLease ? withLeaseInPause(view, control) : stoppedInPause(view, control);
+            return crashedInPause(view, control)
+                    .or(() -> holdsLease ? withLeaseInPause(view, control) : stoppedInPause(view, control));
         }
         return holdsLease ? withLease(view, control) : withoutLease(view, control);
+    }
+
+    /**
+     * Restarts the server in its role, as PostgreSQL would after a crash. {@code commit_wait_timeout} keeps it from that, because the agent must lock clients
+     * out first.
+     */
+    private static Optional<Decision> crashedInPause(View view, ControlData control) {
+        boolean isDue = view.postgres() instanceof Stopped stopped
+                && stopped.afterCrash()
+                && view.settings().failover().restartsAfterCrash()
+                && !view.memory().server().releasingLease();
+        if (!isDue) {
+            return Decisions.none();
+        }
+        if (control.isFromPrimary()) {
+            return view.wantsPrimary() ? StartOnRequest.asPrimary(view, Rule.RESTART_CRASHED) : Decisions.none();
+        }
+        return StartOnRequest.asStandby(view, control);
     }
 
     private static Optional<Decision> withLeaseInPause(View view, ControlData control) {

@@ -16,7 +16,7 @@ import io.regent.postgres.PostgresState.Stopped;
 import java.util.Optional;
 
 /**
- * Handles an operator's restart request for a stopped server. The server is started in a role that loses no data, also while the cluster is paused.
+ * Handles an operator's restart request for a stopped server, and a crash in a pause. The server is started in a role that loses no data, also while the cluster is paused.
  * There is no decision if the start has to be left to the agent's normal rules.
  */
 final class StartOnRequest {
@@ -24,7 +24,7 @@ final class StartOnRequest {
     private StartOnRequest() {}
 
     static Optional<Decision> decide(View view) {
-        if (!(view.postgres() instanceof Stopped(ControlData control))) {
+        if (!(view.postgres() instanceof Stopped(ControlData control, boolean _))) {
             return Decisions.none();
         }
         if (MemberSelection.leader(view).isPresent()) {
@@ -33,7 +33,7 @@ final class StartOnRequest {
         if (!view.paused() || !view.wantsPrimary()) {
             return Decisions.none();
         }
-        return control.isFromPrimary() ? asPrimary(view) : asRestoredStandby(view);
+        return control.isFromPrimary() ? asPrimary(view, Rule.RESTART) : asRestoredStandby(view);
     }
 
     /**
@@ -48,7 +48,7 @@ final class StartOnRequest {
     }
 
     /** Starts the server as a standby of the current leader, unless it first needs crash recovery, a rewind or a clone. */
-    private static Optional<Decision> asStandby(View view, ControlData control) {
+    static Optional<Decision> asStandby(View view, ControlData control) {
         return NotRunning.needsRecovery(view, control)
                 ? Decisions.none()
                 : NotRunning.startAsStandby(view, control, Rule.START_AS_STANDBY)
@@ -60,12 +60,12 @@ final class StartOnRequest {
      * Starts a primary that was stopped while the cluster is paused. It acquires the lease first, and only if there is no newer timeline and no other
      * primary.
      */
-    private static Optional<Decision> asPrimary(View view) {
+    static Optional<Decision> asPrimary(View view, Rule rule) {
         if (!view.isOfThisCluster() || NewerHistory.exists(view)) {
             return Decisions.none();
         }
         return switch (view.lease()) {
-            case Lease.Held _ -> StartInPlace.decide(view, Rule.RESTART);
+            case Lease.Held _ -> StartInPlace.decide(view, rule);
             case Lease.Vacant _ ->
                 switch (view.peers()) {
                     case Peers.NotAsked _ -> MemberSelection.query(view, Rule.QUERY_PEERS);

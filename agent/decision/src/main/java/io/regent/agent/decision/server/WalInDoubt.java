@@ -38,8 +38,8 @@ public final class WalInDoubt {
 
     /** Whether the local data are a former primary's, and nothing in this view proves that their WAL survives. */
     static boolean exists(View view) {
-        boolean stoppedAsPrimary =
-                view.postgres() instanceof PostgresState.Stopped(ControlData control) && control.isFromPrimary();
+        boolean stoppedAsPrimary = view.postgres() instanceof PostgresState.Stopped(ControlData control, boolean _)
+                && control.isFromPrimary();
         return keepsServerStopped(view)
                 && (stoppedAsPrimary || view.memory().server().walInDoubt())
                 && !isResolved(view);
@@ -111,7 +111,8 @@ public final class WalInDoubt {
 
     /** Whether a rewind or clone has replaced the WAL in doubt. {@code pg_rewind} leaves a {@code backup_label}, like a base backup. */
     private static boolean isReplaced(View view) {
-        return (view.postgres() instanceof PostgresState.Stopped(ControlData control) && control.backupLabel())
+        return (view.postgres() instanceof PostgresState.Stopped(ControlData control, boolean _)
+                        && control.backupLabel())
                 || view.hasSucceeded(Task.CLONE);
     }
 }

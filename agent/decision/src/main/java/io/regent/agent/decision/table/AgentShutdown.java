@@ -68,7 +68,7 @@ final class AgentShutdown {
                         .or(() -> queryPeersBeforeStop(view))
                         .or(() -> Decisions.demotes(demotionKind(view), Rule.STOP_SERVER));
             case NoData _, Unfinished _, UnreadableData _ -> withoutData(view);
-            case Stopped(ControlData control) ->
+            case Stopped(ControlData control, boolean _) ->
                 EarlyLeaseRelease.beforeExit(view, control).or(() -> releaseOrExit(view));
         };
     }

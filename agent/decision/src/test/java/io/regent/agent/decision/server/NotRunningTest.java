@@ -172,6 +172,18 @@ class NotRunningTest {
     }
 
     @Test
+    void in_pause_a_primary_is_restarted_after_a_crash_only_where_the_agent_keeps_postgresql_from_that() {
+        Views exited = crashed()
+                .with(new PostgresState.Stopped(Servers.control(Views.SYSTEM, ControlData.State.IN_PRODUCTION), true))
+                .paused();
+        assertThat(Decider.decide(exited.whileLeaseIsMine().view()).rule()).isEqualTo(Rule.RELEASE_STOPPED_PAUSED);
+
+        exited = exited.with(with -> with.restartsAfterCrash = true);
+        is(exited.whileLeaseIsMine(), new Action.StartPrimary(), Rule.RESTART_CRASHED);
+        isWait(exited.whileLeaseIsHeldBy("pg-1"), Rule.STOPPED_PAUSED);
+    }
+
+    @Test
     void in_pause_a_stopped_server_stays_stopped() {
         isWait(stopped().paused().whileLeaseIsHeldBy("pg-1"), Rule.STOPPED_PAUSED);
     }

@@ -4,10 +4,8 @@ import io.regent.agent.simulation.server.Server;
 import io.regent.agent.simulation.server.Wal;
 import io.regent.agent.simulation.world.SimulatedNode;
 import io.regent.agent.simulation.world.World;
-import io.regent.dcs.Member;
 import io.regent.dcs.MemberName;
 import io.regent.postgres.Role;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -18,13 +16,8 @@ import java.util.Optional;
  */
 final class NoUnconfirmedCommitShown implements Oracle {
 
-    /** How long the member key may go on reporting a pause that has ended. A resume succeeds only after that. */
-    private static final Duration AFTER_PAUSE = Duration.ofSeconds(30);
-
     /** The WAL of each member up to its last commit whose wait has ended, while no other member has that commit. */
     private final Map<MemberName, Wal> unconfirmed = new HashMap<>();
-
-    private final Map<MemberName, Long> excusedUntil = new HashMap<>();
 
     @Override
     public Optional<String> complaint(World world) {
@@ -46,26 +39,12 @@ final class NoUnconfirmedCommitShown implements Oracle {
                         .filter(_ -> hasTimeout(world))
                         .ifPresent(
                                 data -> unconfirmed.put(node.name(), data.wal().upTo(end))));
-        boolean isPaused = node.sightings()
-                .lastCycle()
-                .filter(cycle -> cycle.view().paused())
-                .isPresent();
-        if (isPaused) {
-            excusedUntil.put(node.name(), world.now() + AFTER_PAUSE.toNanos());
-        }
         Wal commit = unconfirmed.get(node.name());
         if (commit == null) {
             return Optional.empty();
         }
         boolean commitsAlone = server.runsAs(Role.PRIMARY) && !server.commits().areNamesInEffect();
-        if (commitsAlone
-                || isPaused
-                || (world.now() < excusedUntil.getOrDefault(node.name(), 0L)
-                        && world.cluster()
-                                .member(node.name())
-                                .filter(Member::pause)
-                                .isPresent())
-                || world.nodes().stream().anyMatch(other -> holds(other, commit) != other.equals(node))) {
+        if (commitsAlone || world.nodes().stream().anyMatch(other -> holds(other, commit) != other.equals(node))) {
             unconfirmed.remove(node.name());
             return Optional.empty();
         }

@@ -125,7 +125,8 @@ public final class NoVanishingReads implements Oracle {
                                                 .ttl())
                                 >= 0;
                     case Lease.HeldByOther _ ->
-                        view.postgres() instanceof PostgresState.Stopped(var control) && control.isUncleanPrimary();
+                        view.postgres() instanceof PostgresState.Stopped(var control, var _)
+                                && control.isUncleanPrimary();
                     case Lease.Claimed _, Lease.Lost _, Lease.Unknown _ -> false;
                 };
     }

@@ -83,6 +83,7 @@ public final class Server {
     private final SimulatedSlots simulatedSlots = new SimulatedSlots();
     private final Acknowledgements commits = new Acknowledgements();
     private long incarnation;
+    private OptionalLong exitedByItself = OptionalLong.empty();
     private long startedAt;
     private boolean crashed;
     private boolean reinitializing;
@@ -404,11 +405,20 @@ public final class Server {
     /** A backend is killed. The postmaster ends all other processes, and runs crash recovery by itself. After a stop request, or without {@code restart_after_crash}, it exits instead. */
     public void loseBackend() {
         boolean isStopping = shuttingDown || stopped == incarnation;
+        boolean wasUp = phase == Phase.UP;
+        long lost = incarnation;
         die();
         if (!isStopping && parameters.restartsAfterCrash()) {
             launch(role, upstream);
             reinitializing = true;
+        } else if (!isStopping && wasUp) {
+            exitedByItself = OptionalLong.of(lost);
         }
+    }
+
+    /** Whether that incarnation has exited after the loss of a backend, and was the last one. */
+    public boolean hasExitedByItself(long watched) {
+        return exitedByItself.equals(OptionalLong.of(watched));
     }
 
     /** Whether the postmaster's present start follows the loss of a backend. */
@@ -509,6 +519,7 @@ public final class Server {
         }
         phase = Phase.STARTING;
         reinitializing = false;
+        exitedByItself = OptionalLong.empty();
         commits.begin();
         role = as;
         useUpstream(from);

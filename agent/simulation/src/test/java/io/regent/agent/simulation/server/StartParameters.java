@@ -59,7 +59,7 @@ public final class StartParameters {
         recordedConnections = running.maxConnections();
     }
 
-    public boolean restartsAfterCrash() {
+    boolean restartsAfterCrash() {
         return restartsAfterCrash;
     }
 

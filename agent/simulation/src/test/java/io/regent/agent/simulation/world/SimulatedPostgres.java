@@ -85,6 +85,10 @@ final class SimulatedPostgres implements Postgres {
     private final Chance chance;
     private final SimulatedServerSlots slots;
     private Optional<Role> lastKnown = Optional.empty();
+
+    /** The incarnation whose {@code postmaster.pid} this agent has opened last. */
+    private long watched = -1;
+
     private boolean synchronousMode;
     private long confirmedPeriod = -1;
 
@@ -114,6 +118,9 @@ final class SimulatedPostgres implements Postgres {
         PostgresState seen = node.disk().isUnmounted()
                 ? new PostgresState.NoData()
                 : ServerObservation.of(server, node.replay(), lastKnown);
+        if (server.phase() != Phase.DOWN) {
+            watched = server.incarnation();
+        }
         if (seen instanceof PostgresState.Running(var facts)) {
             lastKnown = Optional.of(facts.role());
             return new PostgresState.Running(withEvidence(facts));
@@ -122,7 +129,9 @@ final class SimulatedPostgres implements Postgres {
             return new PostgresState.UnreadableData(
                     node.damage().missingVolume().orElseThrow());
         }
-        return seen;
+        return seen instanceof PostgresState.Stopped stopped
+                ? new PostgresState.Stopped(stopped.control(), server.hasExitedByItself(watched))
+                : seen;
     }
 
     /** A primary can be probed with a commit. On a standby only a checkpointer that is not busy shows that the names are in effect. */

@@ -48,7 +48,7 @@ public enum Check {
     CONVERT_OPEN(WARNING, "A conversion is not finished"),
     LARGE_PACKETS_LOST(WARNING, "The network drops large packets between members"),
     MEMBER_MISSING(WARNING, "A member is missing from the DCS"),
-    SERVER_DOWN(WARNING, "PostgreSQL is not running on a standby"),
+    SERVER_DOWN(WARNING, "PostgreSQL is not running on a member"),
     COMMITS_DISCARDED(WARNING, "A member has discarded commits to rejoin"),
     MEMBER_STUCK(WARNING, "Replication on a standby is stuck"),
     STANDBY_NOT_STREAMING(WARNING, "A standby receives no WAL"),

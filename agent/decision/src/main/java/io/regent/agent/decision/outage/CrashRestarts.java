@@ -93,11 +93,12 @@ public final class CrashRestarts {
         return view.memory().server().crashes().startedAt();
     }
 
-    /** The crashes to remember for the next HA cycle. */
+    /** The crashes to remember for the next HA cycle. A start on request, as after an operator's stop in a pause, is none. */
     public static Crashes nextMemory(View view, Decision decision) {
         FencingSettings.CrashBudget budget = view.settings().fencing().crashes();
         Crashes before = view.memory().server().crashes();
-        Stream<Long> now = decision.action() instanceof Action.StartPrimary ? Stream.of(view.now()) : Stream.empty();
+        boolean isRestart = decision.action() instanceof Action.StartPrimary && decision.rule() != Rule.RESTART;
+        Stream<Long> now = isRestart ? Stream.of(view.now()) : Stream.empty();
         long oldest = view.now() - Math.max(budget.window().toNanos(), MIN_CRASH_HISTORY.toNanos());
         Optional<Long> gaveUp = LeaderOutage.failsOverFor(view, decision, Outage.CRASHED_REPEATEDLY)
                 ? Optional.of(view.now())

@@ -161,6 +161,15 @@ class CrashLoopTest {
     }
 
     @Test
+    void an_operators_start_in_a_pause_is_no_crash() {
+        View view = crashed().paused().whileLeaseIsMine().view();
+
+        Memory started = NextMemory.after(view, new Decision(new Action.StartPrimary(), Rule.RESTART));
+
+        assertThat(started.server().crashes().startedAt()).isEmpty();
+    }
+
+    @Test
     void attempts_are_remembered_for_the_window_and_a_surrender_for_the_hold() {
         View view = crashed(601, 599).whileLeaseIsMine().view();
 
